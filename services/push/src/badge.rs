@@ -9,7 +9,7 @@ use bytes::Bytes;
 use folkmoot_actions::blocks::hide_mentions;
 use folkmoot_ports::ReadState;
 use folkmoot_ports::calls::group_of;
-use folkmoot_wire::proto::{MemberSelf, NotifyAbout, OwnValue, ThreadState, row};
+use folkmoot_wire::proto::{MemberValue, NotifyAbout, OwnValue, ThreadState, row};
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Code, Fault, GroupId, UserId, limits};
 use futures_util::future::try_join_all;
@@ -138,31 +138,19 @@ impl Push {
         group: GroupId,
         state: &ReadState,
     ) -> Result<(u64, NotifyAbout), Fault> {
-        let own = self.own_value(user, group).await?;
+        let own: OwnValue = self.row(user.self_group(), RowKey::Own(group)).await?;
         let deleted = state.unread_among(&own.hidden);
         let count = state.unread().saturating_sub(deleted);
         if own.muted_until_ms > self.cluster_port.wall_ms() {
             return Ok((count, NotifyAbout::Nothing));
         }
-        let member = self.cluster_port.row(group, RowKey::Member(user)).await?;
-        let settings = match member.and_then(|row| row.value) {
-            Some(row::Value::Member(member)) => member.self_.unwrap_or_default(),
-            _ => MemberSelf::default(),
-        };
+        let member: MemberValue = self.row(group, RowKey::Member(user)).await?;
+        let settings = member.self_.unwrap_or_default();
         if settings.muted {
             return Ok((count, NotifyAbout::Nothing));
         }
         let value = group_of(self.cluster_port.row(group, RowKey::Group).await?);
         Ok((count, notifies_about(&value, &settings)))
-    }
-
-    /// Reads the user's private settings for a group.
-    pub(crate) async fn own_value(&self, user: UserId, group: GroupId) -> Result<OwnValue, Fault> {
-        let row = self.cluster_port.row(user.self_group(), RowKey::Own(group));
-        Ok(match row.await?.and_then(|row| row.value) {
-            Some(row::Value::Own(value)) => value,
-            _ => OwnValue::default(),
-        })
     }
 }
 

@@ -13,7 +13,7 @@ use folkmoot_crdt::hlc::Hlc;
 use folkmoot_ports::calls::group_of;
 use folkmoot_ports::events::Event;
 use folkmoot_ports::{ReadState, member_of};
-use folkmoot_wire::proto::{AbsentNews, GroupKind, SealedEntry, row};
+use folkmoot_wire::proto::{AbsentNews, SealedEntry, row};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId, ShardId, UserId, limits, retry};
 use futures_util::future::join_all;
@@ -25,6 +25,7 @@ use crate::Push;
 use crate::audience::{needs_mention, wanted};
 use crate::gathered::Message;
 use crate::home::Home;
+use crate::members::shown_name;
 use crate::unseen::{Leadership, MESSAGES, Unseen};
 
 /// Interval between checks for shards that this node has begun to lead.
@@ -223,10 +224,7 @@ impl Push {
             return Ok(None);
         }
         Ok(Some(AbsentNews {
-            name: match value.kind() {
-                GroupKind::Direct => String::new(),
-                _ => value.name,
-            },
+            name: shown_name(&value),
             messages: contents.into_values().collect(),
             ..AbsentNews::default()
         }))

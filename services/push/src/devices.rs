@@ -10,9 +10,7 @@ use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use folkmoot_actions::access::notified_devices;
 use folkmoot_ports::push::PUSH_TOKEN_REALM;
 use folkmoot_wire::proto::push_target::Service;
-use folkmoot_wire::proto::{
-    ChangePush, Command, PushDevice, PushTarget, PushValue, Row, command, row,
-};
+use folkmoot_wire::proto::{ChangePush, Command, PushDevice, PushTarget, PushValue, Row, command};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, ShardId, UserId, limits};
 use ring::digest::{SHA256, digest};
@@ -87,7 +85,8 @@ impl Push {
             let row = self
                 .cluster_port
                 .row_at_home(owner.self_group(), RowKey::Push);
-            for device in value_in(row.await?).devices {
+            let former_value: Option<PushValue> = row.await?.and_then(Row::content);
+            for device in former_value.unwrap_or_default().devices {
                 if device.target.as_ref().and_then(hash_of).as_ref() == Some(&hash) {
                     self.remove_device(owner, &device).await?;
                 }
@@ -115,8 +114,7 @@ impl Push {
 
     /// Reads the user's registered devices, and the time since which notifications are pending.
     pub(crate) async fn push_value(&self, user: UserId) -> Result<PushValue, Fault> {
-        let row = self.cluster_port.row(user.self_group(), RowKey::Push);
-        Ok(value_in(row.await?))
+        self.row(user.self_group(), RowKey::Push).await
     }
 
     /// Stores the time of the oldest message of which a device may not have been notified; 0 if
@@ -156,13 +154,6 @@ fn end_of(device: &PushDevice) -> ChangePush {
         target: device.target.clone(),
         ended: true,
         ..ChangePush::default()
-    }
-}
-
-fn value_in(row: Option<Row>) -> PushValue {
-    match row.and_then(|row| row.value) {
-        Some(row::Value::Push(value)) => value,
-        _ => PushValue::default(),
     }
 }
 

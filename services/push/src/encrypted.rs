@@ -7,7 +7,9 @@ use std::collections::BTreeMap;
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
 use folkmoot_wire::proto::push_target::Service;
-use folkmoot_wire::proto::{DevicesValue, EntryHeader, OwnKeyCopy, PushDevice, PushTarget, row};
+use folkmoot_wire::proto::{
+    DevicesValue, EntryHeader, KeyCopiesValue, OwnKeyCopy, PushDevice, PushTarget,
+};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{DeviceId, Fault, GroupId, UserId};
 use prost::Message as _;
@@ -65,11 +67,7 @@ impl Push {
         if !are_needed {
             return Ok(Readers::default());
         }
-        let row = self.cluster_port.row(user.self_group(), RowKey::Devices);
-        Ok(match row.await?.and_then(|row| row.value) {
-            Some(row::Value::Devices(devices)) => Readers(devices),
-            _ => Readers::default(),
-        })
+        Ok(Readers(self.row(user.self_group(), RowKey::Devices).await?))
     }
 
     /// Returns the user's copy of the key that encrypts the newest message. A closed app needs it,
@@ -83,10 +81,8 @@ impl Push {
         let (_, message) = conversation.messages.last_key_value()?;
         let number = EntryHeader::decode(&message.header[..]).ok()?.key;
         let row = self.cluster_port.row(*group, RowKey::KeyCopies(number));
-        match timeout(HOMES_WAIT, row).await.ok()?.ok()??.value? {
-            row::Value::KeyCopies(copies) => copies.copy_for(number, &user),
-            _ => None,
-        }
+        let copies: KeyCopiesValue = timeout(HOMES_WAIT, row).await.ok()?.ok()??.content()?;
+        copies.copy_for(number, &user)
     }
 
     /// Returns what the user has not read, and the devices whose badge includes encrypted

@@ -74,7 +74,7 @@ impl Message {
 }
 
 /// The messages that wait, by group.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub(crate) struct Gathered {
     /// Maximum number of groups with buffered messages. Messages of further groups cause no
     /// notification.
@@ -90,9 +90,7 @@ impl Gathered {
     pub fn new(most: usize) -> Self {
         Self {
             most,
-            dropped: 0,
-            groups: BTreeMap::new(),
-            ends: VecDeque::new(),
+            ..Self::default()
         }
     }
 
@@ -139,8 +137,7 @@ impl Gathered {
 
     /// Removes and returns the group with the earliest deadline, if that has passed.
     pub fn take(&mut self, now: Instant) -> Option<(GroupId, Vec<Message>)> {
-        self.ends.front().filter(|(end, _)| *end <= now)?;
-        let (_, group) = self.ends.pop_front()?;
+        let (_, group) = self.ends.pop_front_if(|(end, _)| *end <= now)?;
         Some((group, self.groups.remove(&group)?))
     }
 }

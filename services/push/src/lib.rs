@@ -52,6 +52,7 @@ use folkmoot_ports::call_log::CallLog;
 use folkmoot_ports::events::{Consumer, Consumers, Event, NotTaken, PUSH};
 use folkmoot_ports::push::{PushPort, PushService};
 use folkmoot_wire::proto::{AbsentNews, EntryHeader, Kind, PushOffer, PushTarget};
+use folkmoot_wire::row::{RowKey, RowValue};
 use folkmoot_wire::{Code, Fault, GroupId, ShardId, UserId};
 use parking_lot::Mutex;
 use tokio::sync::{Semaphore, watch};
@@ -350,6 +351,12 @@ impl Push {
         self.cluster_port.wall_ms().saturating_sub(keep_ms)
     }
 
+    /// Reads the content of a row. A missing row has the default content.
+    async fn row<V: RowValue + Default>(&self, group: GroupId, key: RowKey) -> Result<V, Fault> {
+        let row = self.cluster_port.row(group, key).await?;
+        Ok(row.and_then(|row| row.content()).unwrap_or_default())
+    }
+
     fn random(&self) -> u64 {
         let mut bytes = [0; 8];
         self.cluster_port.random(&mut bytes);
@@ -374,8 +381,7 @@ impl Push {
     /// The cluster's key for Web Push; `None` if no device has asked for notifications yet.
     fn key(&self) -> Option<Arc<ClusterKey>> {
         let placement = self.cluster_port.placement();
-        let mut settings = placement.state().settings.iter();
-        let text = &settings.find(|setting| setting.key == KEY)?.value;
+        let text = folkmoot_ports::restored::setting(placement.state(), KEY);
         let mut known = self.key.lock();
         if let Some((known, key)) = &*known
             && known == text
@@ -383,7 +389,7 @@ impl Push {
             return Some(Arc::clone(key));
         }
         let key = Arc::new(ClusterKey::read(text)?);
-        *known = Some((text.clone(), Arc::clone(&key)));
+        *known = Some((text.to_owned(), Arc::clone(&key)));
         Some(key)
     }
 

@@ -3,14 +3,15 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use bytes::Bytes;
 use folkmoot_actions::all_messages;
 use folkmoot_ports::{ReadersOf, ReadersWanted, is_member, member_in};
 use folkmoot_wire::proto::{
-    AbsentNews, Content, EntryHeader, FollowedValue, GroupKind, GroupValue, Kind, MemberValue,
-    NewMessage, SealedEntry, row,
+    AbsentNews, Content, CursorValue, EntryHeader, FollowedValue, FollowersValue, GroupKind,
+    GroupValue, Kind, MemberValue, NewMessage, SealedEntry, row,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Fault, GroupId, UserId, limits, retry};
@@ -216,25 +217,12 @@ impl Push {
         let mentions = in_timeline.flat_map(|message| &message.mentions);
         let mentions: BTreeSet<UserId> = mentions.copied().collect();
         for user in mentions {
-            let row = self
-                .cluster_port
-                .row(news.group, RowKey::Member(user))
-                .await?;
-            let cursor = self
-                .cluster_port
-                .row(news.group, RowKey::Cursor(user))
-                .await?;
-            let read = match cursor.and_then(|row| row.value) {
-                Some(row::Value::Cursor(cursor)) => cursor.seq,
-                _ => 0,
-            };
+            let member: MemberValue = self.row(news.group, RowKey::Member(user)).await?;
+            let cursor: CursorValue = self.row(news.group, RowKey::Cursor(user)).await?;
             let is_unread = |message: &Message| {
-                !message.in_thread && message.mentions.contains(&user) && message.seq > read
+                !message.in_thread && message.mentions.contains(&user) && message.seq > cursor.seq
             };
-            if let Some((_, member)) = row.and_then(member_in)
-                && is_member(&member)
-                && news.messages.iter().any(is_unread)
-            {
+            if is_member(&member) && news.messages.iter().any(is_unread) {
                 self.add(news, user, (&member, None));
             }
         }
@@ -245,28 +233,22 @@ impl Push {
     /// only a hint; each member's own row decides.
     async fn find_followers(&self, news: &mut News) -> Result<(), Fault> {
         let group = news.group;
-        let value = |key| async move {
-            let row = self.cluster_port.row(group, key).await?;
-            Ok::<_, Fault>(row.and_then(|row| row.value))
-        };
         let replies = || news.messages.iter().filter(|message| message.thread > 0);
         let mut users: BTreeSet<UserId> =
             replies().flat_map(|one| &one.mentions).copied().collect();
         let roots: BTreeSet<u64> = replies().map(|reply| reply.thread).collect();
         for root in roots {
-            if let Some(row::Value::Followers(row)) = value(RowKey::Followers(root)).await? {
-                users.extend(
-                    row.users
-                        .iter()
-                        .filter_map(|id| UserId::from_slice(id).ok()),
-                );
-            }
+            let followers: FollowersValue = self.row(group, RowKey::Followers(root)).await?;
+            let ids = followers.users.iter();
+            users.extend(ids.filter_map(|id| UserId::from_slice(id).ok()));
         }
         for user in users {
-            if let Some(row::Value::Followed(followed)) = value(RowKey::Followed(user)).await?
-                && let Some(row::Value::Member(member)) = value(RowKey::Member(user)).await?
-                && is_member(&member)
-            {
+            let row = self.cluster_port.row(group, RowKey::Followed(user)).await?;
+            let Some(row::Value::Followed(followed)) = row.and_then(|row| row.value) else {
+                continue;
+            };
+            let member: MemberValue = self.row(group, RowKey::Member(user)).await?;
+            if is_member(&member) {
                 self.add(news, user, (&member, Some(&followed)));
             }
         }
@@ -296,14 +278,11 @@ impl Push {
             let messages = chosen.iter().filter_map(|at| news.messages.get(*at));
             let messages: Vec<Message> = messages.cloned().collect();
             let contents = chosen.iter().filter_map(|at| news.contents.get(*at));
-            let name = match news.value.kind() {
-                GroupKind::Direct => String::new(),
-                _ => news.value.name.clone(),
-            };
+
             let mut told = AbsentNews {
                 shard: home.shard.0,
                 group: news.group.to_bytes(),
-                name,
+                name: shown_name(&news.value),
                 messages: contents.cloned().collect(),
                 time_ms: messages.iter().map(|one| one.time_ms).min().unwrap_or(0),
                 users,
@@ -387,7 +366,8 @@ impl Push {
         news: &AbsentNews,
         messages: Vec<Message>,
     ) {
-        self.note_untold(news.users.len());
+        let users = news.users.len() as u64;
+        self.untold.fetch_add(users, Ordering::Relaxed);
         if news.recalled.is_empty() {
             self.tell_later(group, messages, Some(home));
         }
@@ -419,6 +399,14 @@ fn decoded(entry: &SealedEntry) -> Option<(EntryHeader, &SealedEntry)> {
     Some((entry.decode_header().ok()?, entry))
 }
 
+/// The name of a group in notifications; empty for a direct chat, which shows the sender's name.
+pub(crate) fn shown_name(group: &GroupValue) -> String {
+    match group.kind() {
+        GroupKind::Direct => String::new(),
+        _ => group.name.clone(),
+    }
+}
+
 /// Builds the content of a notification. `header` is that of the original message, and `current` is
 /// its entry or that of its latest edit.
 fn content(header: &EntryHeader, current: &SealedEntry) -> NewMessage {
@@ -428,14 +416,8 @@ fn content(header: &EntryHeader, current: &SealedEntry) -> NewMessage {
         true => Bytes::copy_from_slice(bytes),
         false => Bytes::new(),
     };
-    let mut text = match header.cipher {
-        0 => {
-            Content::decode(current.body.clone())
-                .unwrap_or_default()
-                .text
-        }
-        _ => String::new(),
-    };
+    let content = (header.cipher == 0).then(|| Content::decode(current.body.clone()));
+    let mut text = content.and_then(Result::ok).unwrap_or_default().text;
     text.truncate(text.floor_char_boundary(TEXT_MAX));
     NewMessage {
         seq: header.seq,

@@ -6,7 +6,7 @@ use std::time::Duration;
 use folkmoot_actions::kinds;
 use folkmoot_ports::push::Connected;
 use folkmoot_ports::{ReadState, member_of};
-use folkmoot_wire::proto::{ContactValue, NewMessage, PushDevice, row};
+use folkmoot_wire::proto::{ContactValue, NewMessage, OwnValue, PushDevice};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, GroupId, UserId, hiding, retry};
 use futures_util::future::join_all;
@@ -296,17 +296,13 @@ impl Push {
         let mut wanted = unseen.clone();
         let mut blocked = BTreeMap::new();
         for (group, conversation) in &mut wanted {
-            let kept = self.own_value(user, *group).await?;
+            let kept: OwnValue = self.row(own, RowKey::Own(*group)).await?;
             let senders = conversation.messages.values().map(|one| one.sender.clone());
             for sender in senders.collect::<BTreeSet<_>>() {
                 if let Ok(id) = UserId::from_slice(&sender)
                     && !blocked.contains_key(&sender)
                 {
-                    let row = self.cluster_port.row(own, RowKey::Contact(id)).await?;
-                    let contact = match row.and_then(|row| row.value) {
-                        Some(row::Value::Contact(value)) => value,
-                        _ => ContactValue::default(),
-                    };
+                    let contact: ContactValue = self.row(own, RowKey::Contact(id)).await?;
                     blocked.insert(sender, contact.blocked);
                 }
             }

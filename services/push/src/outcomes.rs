@@ -55,11 +55,6 @@ impl Push {
         }
     }
 
-    /// Counts users whose home could not be told about new or recalled messages.
-    pub(crate) fn note_untold(&self, users: usize) {
-        self.untold.fetch_add(users as u64, Ordering::Relaxed);
-    }
-
     /// The numbers for metrics.
     #[must_use]
     pub fn stats(&self) -> PushStats {
@@ -122,10 +117,7 @@ impl Push {
     /// When the home of the user cannot be reached.
     pub async fn test(&self, user: UserId) -> Result<Vec<(u64, Option<String>)>, Fault> {
         let devices = self.devices(user).await?;
-        let mut tests = Vec::new();
-        for device in &devices {
-            tests.push(self.test_device(user, device));
-        }
+        let tests = Vec::from_iter(devices.iter().map(|device| self.test_device(user, device)));
         Ok(join_all(tests).await)
     }
 

@@ -16,8 +16,8 @@ use folkmoot_ports::calls::group_of;
 use folkmoot_ports::member_of;
 use folkmoot_wire::entry::holds;
 use folkmoot_wire::proto::{
-    AbsentNews, EntryHeader, GroupKind, Kind, NewMessage, PushDevice, PushTarget, RingAnswer,
-    RunningCall, row,
+    AbsentNews, EntryHeader, Kind, NewMessage, PushDevice, PushTarget, ReactionValue, RingAnswer,
+    RunningCall,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Fault, GroupId, ShardId, UserId};
@@ -28,6 +28,7 @@ use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep, sleep_until};
 
 use crate::gathered::GATHER;
+use crate::members::shown_name;
 use crate::notification::{Ringing, describe_ring};
 use crate::phones::has_key;
 use crate::sealed::Payload;
@@ -154,10 +155,7 @@ impl Push {
         }
         let news = AbsentNews {
             group: group.to_bytes(),
-            name: match value.kind() {
-                GroupKind::Direct => String::new(),
-                _ => value.name,
-            },
+            name: shown_name(&value),
             messages: Vec::from_iter(self.contents(group, vec![seq]).await?.into_values()),
             is_ring: true,
             time_ms,
@@ -292,12 +290,8 @@ impl Push {
 
     /// Whether the user has not answered, and can still read the message of the call.
     async fn is_missed(&self, user: UserId, group: GroupId, seq: u64) -> Result<bool, Fault> {
-        let answer = self.cluster_port.row(group, RowKey::Reaction(seq, user));
-        let has_answered = match answer.await?.and_then(|row| row.value) {
-            Some(row::Value::Reaction(own)) => own.ring_answer() != RingAnswer::None,
-            _ => false,
-        };
-        Ok(!has_answered
+        let own: ReactionValue = self.row(group, RowKey::Reaction(seq, user)).await?;
+        Ok(own.ring_answer() == RingAnswer::None
             && member_of(self.cluster_port.row(group, RowKey::Member(user)).await?).is_ok()
             && !self.contents(group, vec![seq]).await?.is_empty())
     }

@@ -67,26 +67,18 @@ impl Notification {
     pub fn tag(&self) -> &'static str {
         self.ring.map_or(COMMON_TAG, |_| RING_TAG)
     }
-
-    /// See [`Payload::keep_seconds`].
-    pub fn keep_seconds(&self) -> u32 {
-        keep_seconds(self.ring.map(|ring| ring.left_ms))
-    }
 }
 
 impl Payload {
     /// How long a push service keeps this payload for an offline device, in seconds.
     pub fn keep_seconds(&self) -> u32 {
-        match self {
-            Self::Plain(notification) => notification.keep_seconds(),
-            Self::Sealed { ring_ms, .. } => keep_seconds(*ring_ms),
-            Self::Clear { .. } | Self::Recall { .. } => KEEP,
-        }
+        let ring_ms = match self {
+            Self::Plain(notification) => notification.ring.map(|ring| ring.left_ms),
+            Self::Sealed { ring_ms, .. } => *ring_ms,
+            Self::Clear { .. } | Self::Recall { .. } => None,
+        };
+        ring_ms.map_or(KEEP, |ms| ms.div_ceil(1_000))
     }
-}
-
-fn keep_seconds(ring_ms: Option<u32>) -> u32 {
-    ring_ms.map_or(KEEP, |ms| ms.div_ceil(1_000))
 }
 
 /// Makes the payloads for a device with a key.

@@ -25,7 +25,6 @@ use makers::Maker;
 use other::Other;
 
 use crate::bounds::Bounds;
-use crate::notification::Notification;
 use crate::sealed::Payload;
 use crate::web_push::{ClusterKey, PUBLIC_KEY, SECRET, seal_for};
 
@@ -225,16 +224,12 @@ impl Services {
         if !(target.call.is_empty() || (is_apple && apns::is_token(&target.call))) {
             return invalid("a token for calls needs APNs, and only hexadecimal digits".into());
         }
+        let lacks_app = |apns: &Apns| apns.topic(target).is_none();
         match &target.service {
             Some(Service::Web(_)) if !target.key.is_empty() => {
                 invalid("a browser needs no key: Web Push is sealed already".into())
             }
-            Some(Service::Apns(_))
-                if self
-                    .apns
-                    .as_ref()
-                    .is_some_and(|apns| apns.topic(target).is_none()) =>
-            {
+            Some(Service::Apns(_)) if self.apns.as_ref().is_some_and(lacks_app) => {
                 invalid("`apns_app` of this cluster does not list this app".into())
             }
             Some(Service::Web(web)) => {
@@ -284,16 +279,9 @@ impl Services {
         // If this node lacks the service, the device is kept: all nodes should have the same
         // settings, and another one may send the next notification.
         match (&target.service, key, &self.apns, &self.fcm, &self.other) {
-            (Some(Service::Web(web)), Some(key), ..) => match payload {
-                Payload::Plain(notification) => {
-                    self.send_web(web, notification, &key, now_ms).await
-                }
-                // Browsers never get these, because `check` refuses a browser's target that has a
-                // key.
-                Payload::Sealed { .. } | Payload::Clear { .. } | Payload::Recall { .. } => {
-                    Sent::Done
-                }
-            },
+            (Some(Service::Web(web)), Some(key), ..) => {
+                self.send_web(web, payload, &key, now_ms).await
+            }
             (Some(Service::Apns(device)), _, Some(apns), ..) => {
                 apns.send(Token::Alert(device), target, payload, now_ms)
                     .await
@@ -323,10 +311,14 @@ impl Services {
     async fn send_web(
         &self,
         web: &WebPush,
-        notification: &Notification,
+        payload: &Payload,
         key: &ClusterKey,
         now_ms: u64,
     ) -> Sent {
+        // Browsers get no other payloads, because `check` refuses a browser's target with a key.
+        let Payload::Plain(notification) = payload else {
+            return Sent::Done;
+        };
         let url = match self.web.check(&web.endpoint) {
             Ok(url) => url,
             Err(error) => return unanswered("Web Push", &error),
@@ -343,7 +335,7 @@ impl Services {
             .request(Method::POST, url)
             .header(AUTHORIZATION, authorization)
             .header(CONTENT_ENCODING, "aes128gcm")
-            .header("ttl", notification.keep_seconds())
+            .header("ttl", payload.keep_seconds())
             .header("topic", notification.tag())
             .header("urgency", "high")
             .body(body);

@@ -29,9 +29,7 @@ impl Holds {
             return hold;
         }
         // Finished holds must not pile up behind an old one.
-        if (self.0.back()).is_some_and(|(_, hold)| hold.strong_count() == 0) {
-            self.0.pop_back();
-        }
+        self.0.pop_back_if(|(_, hold)| hold.strong_count() == 0);
         let hold = Arc::new(());
         self.0.push_back((now, Arc::downgrade(&hold)));
         hold
@@ -39,13 +37,10 @@ impl Holds {
 
     /// The time of the oldest hold whose events can still notify somebody.
     pub fn oldest(&mut self, now: Instant) -> Option<Instant> {
-        loop {
-            let (at, hold) = self.0.front()?;
-            if hold.strong_count() > 0 && now < *at + KEEP {
-                return Some(*at);
-            }
-            self.0.pop_front();
-        }
+        let is_over =
+            |(at, hold): &mut (Instant, Weak<()>)| hold.strong_count() == 0 || now >= *at + KEEP;
+        while self.0.pop_front_if(is_over).is_some() {}
+        self.0.front().map(|(at, _)| *at)
     }
 }
 

@@ -229,7 +229,7 @@ impl Unseen {
 }
 
 /// The unseen messages of all users, and a queue of the times at which each user is next processed.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub(crate) struct Inbox {
     /// Maximum number of users in memory. A further user evicts the one who is due last, who has
     /// usually been notified already.
@@ -244,9 +244,7 @@ impl Inbox {
     pub fn new(most: usize) -> Self {
         Self {
             most,
-            dropped: 0,
-            people: BTreeMap::new(),
-            due: BTreeSet::new(),
+            ..Self::default()
         }
     }
 
@@ -283,8 +281,8 @@ impl Inbox {
 
     /// Removes and returns the next user who is due, if there is one.
     pub fn take(&mut self, now: Instant) -> Option<(UserId, Unseen)> {
-        let &(due, user) = self.due.first().filter(|(due, _)| *due <= now)?;
-        self.due.remove(&(due, user));
+        self.due.first().filter(|(due, _)| *due <= now)?;
+        let (_, user) = self.due.pop_first()?;
         let (_, unseen) = self.people.remove(&user)?;
         Some((user, unseen))
     }

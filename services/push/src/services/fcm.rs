@@ -2,7 +2,6 @@
 
 use std::time::Duration;
 
-use bytes::Bytes;
 use folkmoot_outgoing::reqwest::header::{AUTHORIZATION, CONTENT_TYPE};
 use folkmoot_outgoing::reqwest::{Method, StatusCode, Url};
 use folkmoot_outgoing::{Caller, Reach};
@@ -108,22 +107,18 @@ impl Fcm {
             .request(Method::POST, self.sign_in.clone())
             .header(CONTENT_TYPE, "application/x-www-form-urlencoded")
             .body(format!("grant_type={GRANT}&assertion={assertion}"));
-        let (status, wait, body) = match self.caller.send(request).await {
-            Ok(answer) => (
-                Some(answer.status()),
-                answer.retry_after(),
-                answer.body().await,
-            ),
-            Err(_) => (None, None, Bytes::new()),
+        let answer = match self.caller.send(request).await {
+            Ok(answer) => Some(Explained::read(answer).await),
+            Err(_) => None,
         };
-        let is_fine = status.is_some_and(|status| status.is_success());
-        let new = serde_json::from_slice::<Token>(&body).ok();
-        let Some(new) = new.filter(|_| is_fine) else {
+        let granted = answer.as_ref().filter(|answer| answer.status.is_success());
+        let Some(new) = granted.and_then(|answer| Token::deserialize(&answer.body).ok()) else {
+            let status = answer.as_ref().map(|answer| answer.status);
             tracing::warn!(
                 ?status,
                 "the service account in `fcm_account` gets no token: trying again later"
             );
-            return Err(Sent::Later(wait));
+            return Err(Sent::Later(answer.and_then(|answer| answer.wait)));
         };
         let until = now + new.expires_in.saturating_sub(MARGIN);
         *token = Some((until, new.access_token.clone()));

@@ -1,6 +1,7 @@
 use serde_json::json;
 
 use super::*;
+use crate::notification::Notification;
 
 const LATER: Sent = Sent::Later(None);
 const REFUSED: Sent = Sent::Refused(String::new());

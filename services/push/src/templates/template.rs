@@ -120,13 +120,8 @@ fn check_forms(rules: &PluralRules, given: &[&str]) -> Result<(), String> {
         form == PluralCategory::Other || COUNTS.into_iter().any(|n| rules.category_for(n) == form)
     });
     let missing = Vec::from_iter(missing.into_iter().filter(|form| !given.contains(form)));
-    match missing.is_empty() {
-        true => Ok(()),
-        false => Err(format!(
-            "needs further plural forms: {}",
-            missing.join(", ")
-        )),
-    }
+    let needs = || format!("needs further plural forms: {}", missing.join(", "));
+    missing.is_empty().ok_or_else(needs)
 }
 
 /// Splits a string at its placeholders. `field` names it in errors.
