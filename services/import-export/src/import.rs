@@ -13,7 +13,6 @@ mod twins;
 
 use std::fs::File;
 
-use anyhow::Context;
 use folkmoot_wire::{Code, Fault};
 use parking_lot::Mutex;
 
@@ -50,6 +49,16 @@ struct Import<'a> {
 impl Import<'_> {
     fn skip(&self, reason: &str, example: &str) {
         self.report.lock().skipped.add(reason, example);
+    }
+
+    /// Reports that the group at this position in the pack gets no messages.
+    fn leave_out(&self, position: usize, reason: &str, example: &str) {
+        self.report.lock().leave_out(position, reason, example);
+    }
+
+    /// Reads the members of the group at this position in the pack.
+    fn members(&self, position: usize) -> anyhow::Result<Vec<format::Member>> {
+        self.pack.read(&format::members_path(position), json::lines)
     }
 
     fn note(&self, group: &Group, what: &str) {
@@ -151,30 +160,18 @@ pub(crate) fn run(
         import.report.lock().note(&leaver.title, what);
     }
     for (position, group) in groups.iter().enumerate() {
-        let imported = group::import(&import, position, group);
-        let fault = imported
-            .as_ref()
-            .err()
-            .and_then(|error| error.downcast_ref::<Fault>());
-        let leave_out = |reason| {
-            import
-                .report
-                .lock()
-                .leave_out(position, reason, &group.name)
-        };
-        match fault.map(|fault| fault.code) {
-            Some(Code::Dissolved) => leave_out(group::DISSOLVED),
-            Some(Code::Forbidden) => leave_out(group::TAKEN),
-            _ => import
-                .report
-                .lock()
-                .groups
-                .extend(imported.with_context(|| {
-                    format!(
+        match group::import(&import, position, group) {
+            Ok(imported) => import.report.lock().groups.extend(imported),
+            Err(error) => match error.downcast_ref::<Fault>().map(|fault| fault.code) {
+                Some(Code::Dissolved) => import.leave_out(position, group::DISSOLVED, &group.name),
+                Some(Code::Forbidden) => import.leave_out(position, group::TAKEN, &group.name),
+                _ => {
+                    return Err(error.context(format!(
                         "the import has stopped in group {}: run it again to add the rest",
                         group.id
-                    )
-                })?),
+                    )));
+                }
+            },
         }
         progress.lock().groups += 1;
     }

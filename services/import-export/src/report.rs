@@ -84,25 +84,15 @@ pub struct Report {
     pub groups: Vec<GroupReport>,
     pub skipped: Skipped,
     /// What the import has decided about rights, for the operator to check.
-    #[serde(default)]
-    #[schema(required)]
     pub notes: Vec<String>,
     /// Only in a trial: the changes needed so that nobody keeps more rights than the archive gives
     /// them.
-    #[serde(default)]
-    #[schema(required)]
     pub lost_rights: Vec<String>,
     /// The groups of the pack that got no messages, because their owners may no longer read them.
-    #[serde(default)]
-    #[schema(required)]
     pub held_back: Vec<String>,
     /// The zero-based positions in the pack of all groups that get no messages.
-    #[serde(default)]
-    #[schema(required)]
     pub left_out: Vec<usize>,
     /// Files that were imported but may be damaged, grouped by reason.
-    #[serde(default)]
-    #[schema(required)]
     pub doubtful: Skipped,
 }
 
@@ -166,8 +156,6 @@ pub struct PersonReport {
     /// if this is the same as before the import.
     pub signs_in_as: String,
     pub is_new: bool,
-    #[serde(default)]
-    #[schema(required)]
     pub is_guest: bool,
     /// An import has created the account, and it has no password yet.
     pub needs_password: bool,

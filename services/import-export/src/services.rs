@@ -14,8 +14,8 @@ use folkmoot_ports::{ClusterPort, GroupsWanted, LogRange, MediaService};
 use folkmoot_sign_in::SignIn;
 use folkmoot_wire::archive::Part;
 use folkmoot_wire::limits::packs::PATIENCE;
-use folkmoot_wire::proto::{EntryHeader, GroupValue, SealedEntry, row};
-use folkmoot_wire::row::{RowKey, RowKind};
+use folkmoot_wire::proto::{EntryHeader, GroupValue, SealedEntry, command, row};
+use folkmoot_wire::row::{RowKey, RowKind, RowValue};
 use folkmoot_wire::{Code, Fault, GroupId, UserId, limits};
 use futures_util::future::BoxFuture;
 use tokio::runtime::Handle;
@@ -130,10 +130,25 @@ impl Services {
         wait(self.read_row(group, key))
     }
 
+    /// The content of a row. A missing row has the default content.
+    pub(crate) fn content<V: RowValue + Default>(
+        &self,
+        group: GroupId,
+        key: RowKey,
+    ) -> Result<V, Fault> {
+        let row = self.row(group, key)?;
+        Ok(row.and_then(row::Value::content).unwrap_or_default())
+    }
+
     pub(crate) fn group(&self, group: GroupId) -> Result<Option<GroupValue>, Fault> {
         Ok(self
             .row(group, RowKey::Group)?
             .and_then(row::Value::content))
+    }
+
+    /// Proposes a command for a group, and blocks until it is committed.
+    pub(crate) fn propose(&self, group: GroupId, op: &command::Op) -> Result<(), Fault> {
+        wait(patiently(|| self.cluster_port.propose(group, op.clone()))).map(drop)
     }
 
     /// The rows of one kind, in the order of their keys.

@@ -248,10 +248,8 @@ impl Draft {
     /// Adds an attachment and its cover to the pack, and rewrites their paths from the archive's to
     /// the pack's. Leaves out files that are too large.
     pub(super) fn attach(&mut self, archive: &Archive, file: &mut File) {
-        if archive
-            .size(&file.path)
-            .is_some_and(|size| size > self.limits.largest_file)
-        {
+        let largest = self.limits.largest_file;
+        if archive.size(&file.path) > Some(largest) {
             file.url.clear();
             "file that is larger than `media_file_mb`".clone_into(&mut file.missing);
         }
@@ -260,7 +258,7 @@ impl Draft {
             archive.take(&in_archive);
             if archive
                 .size(&in_archive)
-                .is_some_and(|size| size <= self.limits.largest_file)
+                .is_some_and(|size| size <= largest)
             {
                 *path = format!("files/{in_archive}");
                 self.files.insert(in_archive);
@@ -356,12 +354,10 @@ impl Draft {
             }
         }
         let earliest_ms = self.lines.iter().map(|line| line.time_ms).min();
-        for (group, _) in self
-            .groups
-            .iter_mut()
-            .filter(|(group, _)| group.created_ms == 0)
-        {
-            group.created_ms = earliest_ms.unwrap_or(0);
+        for (group, _) in &mut self.groups {
+            if group.created_ms == 0 {
+                group.created_ms = earliest_ms.unwrap_or(0);
+            }
         }
     }
 

@@ -10,6 +10,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use anyhow::bail;
 use folkmoot_wire::limits::packs::{ARCHIVE_FILES, PACK_RECORDS};
+use serde::Deserialize;
 use serde_json::Value;
 
 use super::draft::{Draft, add_reaction};
@@ -343,18 +344,14 @@ fn latest_content(event: &Value) -> &Value {
     // An edit has the new content, and the server adds the latest one to the message itself.
     let latest = &event["unsigned"]["m.relations"]["m.replace"];
     let is_own = latest["sender"] == event["sender"];
-    let contents = [
+    match (
         &event["content"]["m.new_content"],
-        if is_own {
-            &latest["content"]["m.new_content"]
-        } else {
-            &Value::Null
-        },
-    ];
-    contents
-        .into_iter()
-        .find(|content| content.is_object())
-        .unwrap_or(&event["content"])
+        &latest["content"]["m.new_content"],
+    ) {
+        (edit, _) if edit.is_object() => edit,
+        (_, newest) if is_own && newest.is_object() => newest,
+        _ => &event["content"],
+    }
 }
 
 fn message(paths: &BTreeMap<String, String>, event: &Value) -> Message {
@@ -373,6 +370,7 @@ fn message(paths: &BTreeMap<String, String>, event: &Value) -> Message {
     }
     let place = FOLDERS.iter().find(|(of, _)| *of == kind);
     let file = place.map(|_| attachment(paths.get(address(event)), content));
+    let is_falling_back = relation["is_falling_back"] == true;
     let is_caption = file.as_ref().is_none_or(|file| file.name != body);
     Message {
         id: text(&event["event_id"]).to_owned(),
@@ -389,12 +387,7 @@ fn message(paths: &BTreeMap<String, String>, event: &Value) -> Message {
         },
         edits: related("m.replace"),
         thread: related("m.thread"),
-        reply_to: if relation["is_falling_back"] == true {
-            ""
-        } else {
-            answered
-        }
-        .to_owned(),
+        reply_to: if is_falling_back { "" } else { answered }.to_owned(),
         mentions: list(&content["m.mentions"]["user_ids"])
             .iter()
             .map(|id| text(id).to_owned())
@@ -430,12 +423,7 @@ fn wanted_file(top: &str, event: &Value) -> Option<files::Wanted> {
 fn attachment(path: Option<&String>, content: &Value) -> File {
     let info = &content["info"];
     let name = first_text(&[&content["filename"], &content["body"]]);
-    let number = |field: &str| {
-        info[field]
-            .as_u64()
-            .and_then(|number| number.try_into().ok())
-            .unwrap_or(0)
-    };
+    let number = |field: &str| u32::deserialize(&info[field]).unwrap_or(0);
     File {
         name: name.to_owned(),
         media_type: text(&info["mimetype"]).to_owned(),

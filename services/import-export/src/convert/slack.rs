@@ -309,8 +309,7 @@ fn add_group(draft: &mut Draft, kind: &str, about: &Value) -> anyhow::Result<usi
 fn conversation(archive: &Archive, top: &str, group: usize, about: &Value) -> Conversation {
     let pins = list(&about["pins"]).iter();
     let pins = pins.map(|pin| text(&pin["id"]).to_owned()).collect();
-    let folders = [&about["name"], &about["id"]].map(|name| format!("{top}{}/", text(name)));
-    let [by_name, by_id] = folders;
+    let [by_name, by_id] = ["name", "id"].map(|field| format!("{top}{}/", text(&about[field])));
     let is_by_id = archive.paths(&by_name).is_empty() && !archive.paths(&by_id).is_empty();
     let folder = if is_by_id { by_id } else { by_name };
     Conversation {
@@ -354,17 +353,11 @@ fn read_days(
     draft: &mut Draft,
     conversation: &Conversation,
 ) -> anyhow::Result<()> {
-    let Conversation {
-        group,
-        folder,
-        pins,
-    } = conversation;
+    let (group, folder) = (conversation.group, &conversation.folder);
     let days = days_in(archive, folder);
     let (mut changes, mut changed) = (Changes::default(), BTreeSet::new());
     for path in &days {
-        archive.read(path, |file| {
-            json::each_item(file, |item| changes.note(&item))
-        })?;
+        each_record(archive, path, |item| changes.note(&item))?;
     }
     let mut shown = Shown::default();
     for path in days {
@@ -390,8 +383,8 @@ fn read_days(
                 };
                 shown.note(&mut item);
                 let mut message = message(archive, draft, folder, &item);
-                message.pinned |= pins.contains(&message.id);
-                draft.add_edited(archive, *group, message, millis(&item["edited"]["ts"]))
+                message.pinned |= conversation.pins.contains(&message.id);
+                draft.add_edited(archive, group, message, millis(&item["edited"]["ts"]))
             })
         })?;
         if fields.is_object() && fields.get("messages").is_none() {

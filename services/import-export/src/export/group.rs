@@ -7,7 +7,8 @@ use anyhow::{Context, bail};
 use folkmoot_crdt::profile::Profile;
 use folkmoot_wire::limits::packs::GROUP_MESSAGES;
 use folkmoot_wire::proto::{
-    self, EntryHeader, Evidence, GroupValue, Kind, MemberStatus, SealedEntry, row,
+    self, EntryHeader, Evidence, GroupValue, Kind, MemberStatus, ReactionsValue, SealedEntry,
+    StickersValue, row,
 };
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{Fault, GroupId, RegionId, UserId, limits};
@@ -36,11 +37,9 @@ pub(super) type Visit<'a> =
 
 /// The source of the entries that go into a pack.
 pub(super) trait Entries {
-    /// Whether the pack includes disappearing messages (with a timer). In a pack they outlast the
-    /// time that their author has chosen.
-    const HAS_TIMERS: bool;
-    /// Whether the pack includes each stored text of a streamed message, and not only the latest.
-    const HAS_ALL_VERSIONS: bool;
+    /// Whether the pack is for a legal hold. It then includes each stored text of a streamed message,
+    /// and the disappearing messages, which outlast the time that their author has chosen.
+    const IS_FOR_HOLD: bool;
 
     /// Passes the entries of a group to `visit`, in order.
     fn each(&mut self, group: GroupId, visit: &mut Visit<'_>) -> anyhow::Result<()>;
@@ -50,8 +49,7 @@ pub(super) trait Entries {
 struct Visible<'a>(&'a Services);
 
 impl Entries for Visible<'_> {
-    const HAS_TIMERS: bool = false;
-    const HAS_ALL_VERSIONS: bool = false;
+    const IS_FOR_HOLD: bool = false;
 
     fn each(&mut self, group: GroupId, visit: &mut Visit<'_>) -> anyhow::Result<()> {
         self.0
@@ -155,10 +153,9 @@ fn count_notes_and_stickers(exporter: &mut Exporter, id: GroupId) -> Result<(), 
             exporter.skipped.add("shared note", &note.title);
         }
     }
-    if let Some(row::Value::Stickers(value)) = services.row(id, RowKey::Stickers)? {
-        for sticker in value.stickers {
-            exporter.skipped.add("sticker or emoji", &sticker.name);
-        }
+    let value: StickersValue = services.content(id, RowKey::Stickers)?;
+    for sticker in value.stickers {
+        exporter.skipped.add("sticker or emoji", &sticker.name);
     }
     Ok(())
 }
@@ -243,13 +240,13 @@ fn write_messages<E: Entries>(
         if is_edit && !log.messages.contains_key(&header.target) {
             return Ok(());
         }
-        if !E::HAS_TIMERS && header.erase_at_ms > 0 && !entry.is_erased() {
+        if !E::IS_FOR_HOLD && header.erase_at_ms > 0 && !entry.is_erased() {
             exporter.skipped.add("message with a timer", "");
             return Ok(());
         }
         let message = match copy {
             Some(copy) => exporter.recalled_message(copy, header, entry)?,
-            None if E::HAS_ALL_VERSIONS => exporter.message(id, header, entry)?,
+            None if E::IS_FOR_HOLD => exporter.message(id, header, entry)?,
             None => exporter.shown_message(id, header, entry)?,
         };
         let Some(mut message) = message else {
@@ -258,10 +255,8 @@ fn write_messages<E: Entries>(
         if log.messages.len() >= GROUP_MESSAGES {
             bail!("the group has more than {GROUP_MESSAGES} messages");
         }
-        if let Some(poll) = &mut message.poll
-            && let Some(row::Value::Reactions(all)) =
-                services.row(id, RowKey::Reactions(header.seq))?
-        {
+        if let Some(poll) = &mut message.poll {
+            let all: ReactionsValue = services.content(id, RowKey::Reactions(header.seq))?;
             poll.closed = all.poll.is_some_and(|poll| poll.closed);
         }
         let latest_ms = message.time_ms.max(log.time_before(header.seq));

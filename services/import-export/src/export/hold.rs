@@ -135,8 +135,7 @@ impl Held<'_> {
 }
 
 impl Entries for Held<'_> {
-    const HAS_TIMERS: bool = true;
-    const HAS_ALL_VERSIONS: bool = true;
+    const IS_FOR_HOLD: bool = true;
 
     fn each(&mut self, group: GroupId, visit: &mut Visit<'_>) -> anyhow::Result<()> {
         let (services, mut next) = (self.services, 0);

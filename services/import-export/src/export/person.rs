@@ -11,7 +11,7 @@ use folkmoot_crdt::note::Note;
 use folkmoot_ports::member_of;
 use folkmoot_wire::content_types::ContentType;
 use folkmoot_wire::id::Class;
-use folkmoot_wire::proto::{Content, Kind, Row, row};
+use folkmoot_wire::proto::{Content, Kind, PersonValue, Row, ScheduledValue, StickersValue, row};
 use folkmoot_wire::row::{RowKey, RowKind};
 use folkmoot_wire::{GroupId, UserId};
 use prost::Message as _;
@@ -23,6 +23,9 @@ use crate::format::Message;
 use crate::json::list;
 use crate::services::{Lost, Services, patiently, wait};
 use crate::zip_output::ZipOutput;
+
+/// The JSON that ends a group's list of messages, and begins its list of responses.
+const BEGIN_RESPONSES: &str = r#"],"responses":["#;
 
 /// What an operator can add to the export of a person.
 #[derive(Debug, Clone, Copy, Default)]
@@ -131,10 +134,8 @@ fn known_groups(services: &Services, user: UserId) -> anyhow::Result<BTreeMap<Gr
 }
 
 fn name_of(services: &Services, user: UserId) -> anyhow::Result<String> {
-    Ok(match services.row(user.self_group(), RowKey::Person)? {
-        Some(row::Value::Person(person)) => person.name,
-        _ => String::new(),
-    })
+    let person: PersonValue = services.content(user.self_group(), RowKey::Person)?;
+    Ok(person.name)
 }
 
 /// Returns the person's contacts: the users whom they have asked for friendship, blocked, or given
@@ -259,7 +260,6 @@ impl Writer<'_, '_> {
         let others_from = others_from.map(|own| own.visible_from);
         let is_known = known.is_some() || id == self.user.self_group();
         let joined_ms = self.messages(id, others_from, is_known, &mut about)?;
-        let mut separator = "";
         let mut has_responses = false;
         for row in services.rows(id, RowKind::Reaction) {
             if let (RowKey::Reaction(seq, user), row::Value::Reaction(value)) = row?
@@ -270,29 +270,16 @@ impl Writer<'_, '_> {
                     own.emoji.fill("(encrypted)".to_owned());
                 }
                 self.begin_group(&mut about)?;
-                if !std::mem::replace(&mut has_responses, true) {
-                    write!(self.data, r#"],"responses":["#)?;
-                }
+                let prefix = if has_responses { "," } else { BEGIN_RESPONSES };
+                has_responses = true;
                 let record = json!({ "message": seq.to_string(), "emoji": own.emoji, "choices": own.choices });
-                write!(
-                    self.data,
-                    "{}{record}",
-                    std::mem::replace(&mut separator, ",")
-                )?;
+                write!(self.data, "{prefix}{record}")?;
                 page::response(&mut self.page, seq, &own)?;
             }
         }
         if about.is_none() {
-            let responses = if has_responses {
-                ""
-            } else {
-                r#"],"responses":["#
-            };
-            write!(
-                self.data,
-                r#"{responses}],"joined_ms":{}}}"#,
-                json!(joined_ms)
-            )?;
+            let prefix = if has_responses { "" } else { BEGIN_RESPONSES };
+            write!(self.data, r#"{prefix}],"joined_ms":{}}}"#, json!(joined_ms))?;
         }
         Ok(())
     }
@@ -346,10 +333,7 @@ impl Writer<'_, '_> {
 
     /// The stickers, or the emoji, that the person has added.
     fn pictures(&mut self, id: GroupId, content_type: ContentType) -> anyhow::Result<Vec<Value>> {
-        let row = self.exporter.services.row(id, RowKey::Stickers)?;
-        let Some(row::Value::Stickers(value)) = row else {
-            return Ok(Vec::new());
-        };
+        let value: StickersValue = self.exporter.services.content(id, RowKey::Stickers)?;
         let mut pictures = Vec::new();
         for sticker in value.stickers {
             if sticker.by == self.user.to_bytes()
@@ -364,13 +348,8 @@ impl Writer<'_, '_> {
 
     /// The messages and reminders that wait for their time.
     fn scheduled(&mut self, id: GroupId) -> anyhow::Result<Vec<Message>> {
-        let row = self
-            .exporter
-            .services
-            .row(id, RowKey::Scheduled(self.user))?;
-        let Some(row::Value::Scheduled(value)) = row else {
-            return Ok(Vec::new());
-        };
+        let services = self.exporter.services;
+        let value: ScheduledValue = services.content(id, RowKey::Scheduled(self.user))?;
         let mut messages = Vec::new();
         for waiting in value.messages {
             let content = Content::decode(waiting.body).unwrap_or_default();
@@ -388,11 +367,8 @@ impl Writer<'_, '_> {
         let Some(about) = about.take() else {
             return Ok(());
         };
-        let separator = if std::mem::replace(&mut self.has_groups, true) {
-            ","
-        } else {
-            ""
-        };
+        let separator = if self.has_groups { "," } else { "" };
+        self.has_groups = true;
         write!(self.data, "{separator}\n{{\"group\":{about},\"messages\":[")?;
         Ok(page::group(&mut self.page, &about)?)
     }
@@ -409,12 +385,9 @@ impl Writer<'_, '_> {
     ) -> anyhow::Result<Option<u64>> {
         let (services, own) = (self.exporter.services, self.user.to_bytes());
         let (mut written, mut joined_ms) = (BTreeSet::new(), None);
-        let seq_text = |seq: u64| {
-            if seq == 0 {
-                String::new()
-            } else {
-                seq.to_string()
-            }
+        let seq_text = |seq: u64| match seq {
+            0 => String::new(),
+            seq => seq.to_string(),
         };
         services.each_entry(id, 0, Lost::Replaced, |header, entry| {
             // Report losses only in the person's own groups: the search through all groups must not

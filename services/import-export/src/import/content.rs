@@ -203,12 +203,8 @@ impl<'a> Contents<'a> {
         {
             (attachment.width, attachment.height) = (file.width, file.height);
             attachment.duration_ms = file.duration_ms;
-            attachment.waveform = file
-                .waveform
-                .iter()
-                .copied()
-                .take(limits::WAVEFORM_MAX)
-                .collect();
+            attachment.waveform = Bytes::copy_from_slice(&file.waveform);
+            attachment.waveform.truncate(limits::WAVEFORM_MAX);
             if !file.cover.is_empty() {
                 let cover = File {
                     name: "cover".to_owned(),
@@ -278,18 +274,17 @@ impl<'a> Contents<'a> {
         let (size, mut start) = (copy.stream_position()?, Vec::new());
         copy.rewind()?;
         Read::take(&mut *copy, damage::START).read_to_end(&mut start)?;
-        match damage::judge(file, size, &start) {
-            Verdict::Good => {}
-            Verdict::OtherSize => self.import.report.lock().doubtful.add(
-                "file with another size than the archive says, as is usual for Slack's pictures",
-                &file.name,
-            ),
-            Verdict::OtherContent => self.import.report.lock().doubtful.add(
-                "file whose content does not fit its type: it may be encrypted or damaged",
-                &file.name,
-            ),
+        let doubt = match damage::judge(file, size, &start) {
+            Verdict::Good => return Ok(size),
+            Verdict::OtherSize => {
+                "file with another size than the archive says, as is usual for Slack's pictures"
+            }
+            Verdict::OtherContent => {
+                "file whose content does not fit its type: it may be encrypted or damaged"
+            }
             Verdict::Damaged(reason) => bail!(reason),
-        }
+        };
+        self.import.report.lock().doubtful.add(doubt, &file.name);
         Ok(size)
     }
 
@@ -332,11 +327,8 @@ impl<'a> Contents<'a> {
         for _ in 0..=REDIRECTS {
             let answer = self.get(&url).await?;
             let header = |name: HeaderName| {
-                let value = answer
-                    .headers()
-                    .get(name)
-                    .and_then(|value| value.to_str().ok());
-                value.unwrap_or_default()
+                let value = answer.headers().get(name);
+                value.and_then(|value| value.to_str().ok()).unwrap_or("")
             };
             if answer.status().is_redirection() {
                 url = url.join(header(LOCATION))?;
@@ -363,10 +355,9 @@ impl<'a> Contents<'a> {
         loop {
             let sent = caller.send(caller.request(Method::GET, url.clone()));
             let answer = timeout(PATIENCE, sent).await??;
+            let backoff = Duration::from_secs(1 << waits);
             let pause = match answer.status() {
-                StatusCode::TOO_MANY_REQUESTS => answer
-                    .retry_after()
-                    .or(Some(Duration::from_secs(1 << waits))),
+                StatusCode::TOO_MANY_REQUESTS => answer.retry_after().or(Some(backoff)),
                 StatusCode::SERVICE_UNAVAILABLE => answer.retry_after(),
                 _ => None,
             };

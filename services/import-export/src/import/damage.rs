@@ -69,23 +69,17 @@ pub(super) fn judge(file: &File, size: u64, start: &[u8]) -> Verdict {
     let subtype = file.media_type.rsplit('/').next().unwrap_or_default();
     let is_signed = |kind: &str| SIGNED.contains(&kind.to_lowercase().as_str());
     let is_odd = (is_signed(ending) || is_signed(subtype)) && !has_signature(start);
-    let unless_odd = |verdict| {
-        if is_odd {
-            Verdict::OtherContent
-        } else {
-            verdict
-        }
-    };
-    if is_known && size == file.size {
-        unless_odd(Verdict::Good)
-    } else if is_page(start) && (is_known || is_binary) {
+    let is_other_size = is_known && size != file.size;
+    if is_page(start) && (is_other_size || (is_binary && !is_known)) {
         Verdict::Damaged("file in whose place is a web page, such as one for signing in")
-    } else if !is_known {
-        unless_odd(Verdict::Good)
-    } else if size == 0 || (size < file.size && !is_media) {
+    } else if is_other_size && (size == 0 || (size < file.size && !is_media)) {
         Verdict::Damaged("file that is shorter than the archive says")
+    } else if is_odd {
+        Verdict::OtherContent
+    } else if is_other_size {
+        Verdict::OtherSize
     } else {
-        unless_odd(Verdict::OtherSize)
+        Verdict::Good
     }
 }
 

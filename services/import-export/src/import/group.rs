@@ -19,7 +19,6 @@ use super::{Import, kept_since_ms, key, twins};
 use crate::format::{self, Group, Member, Message, Role, Rules};
 use crate::json;
 use crate::report::GroupReport;
-use crate::services::{patiently, wait};
 
 pub(super) const DISSOLVED: &str = "group that was dissolved after its import";
 pub(super) const TAKEN: &str = "group whose id another group has";
@@ -38,9 +37,8 @@ pub(super) fn obstacle(
         return Ok(Some(ENCRYPTED));
     }
     if group.direct {
-        let path = format::members_path(position);
-        let records: Vec<Member> = import.pack.read(&path, json::lines)?;
-        return Ok((!(1..=2).contains(&records.len())).then_some(NO_PAIR));
+        let count = import.members(position)?.len();
+        return Ok((!(1..=2).contains(&count)).then_some(NO_PAIR));
     }
     let id = id_of(import, group, None)?;
     Ok(match import.services.group(id)? {
@@ -58,15 +56,10 @@ pub(super) fn import<'a>(
     group: &Group,
 ) -> anyhow::Result<Option<GroupReport>> {
     if group.encrypted {
-        import
-            .report
-            .lock()
-            .leave_out(position, ENCRYPTED, &group.id);
+        import.leave_out(position, ENCRYPTED, &group.id);
         return Ok(None);
     }
-    let records: Vec<Member> = import
-        .pack
-        .read(&format::members_path(position), json::lines)?;
+    let records = import.members(position)?;
     let mut members = members_of(import, group, &records);
     let id = match (group.direct, &members[..]) {
         (false, _) => {
@@ -76,7 +69,7 @@ pub(super) fn import<'a>(
         (true, [(_, only)]) if records.len() == 1 => GroupId::direct(&only.user, &only.user),
         (true, [(_, first), (_, second)]) => GroupId::direct(&first.user, &second.user),
         (true, _) => {
-            import.report.lock().leave_out(position, NO_PAIR, &group.id);
+            import.leave_out(position, NO_PAIR, &group.id);
             return Ok(None);
         }
     };
@@ -85,8 +78,7 @@ pub(super) fn import<'a>(
         return Err(Fault::from(Code::Dissolved).into());
     }
     if existing.is_none() && key::is_taken(import, group, id)? {
-        let mut report = import.report.lock();
-        report.leave_out(position, key::TAKEN, &group.id);
+        import.leave_out(position, key::TAKEN, &group.id);
         return Ok(None);
     }
     let mut log = Log::read(import.services, id)?;
@@ -205,9 +197,7 @@ pub(super) fn lost_rights(
     let Some(value) = value.filter(|value| value.imported && !value.dissolved) else {
         return Ok(Vec::new());
     };
-    let records: Vec<Member> = import
-        .pack
-        .read(&format::members_path(position), json::lines)?;
+    let records = import.members(position)?;
     let log = Log::read(import.services, id)?;
     access::steps(
         import,
@@ -318,23 +308,15 @@ fn try_change(
     time_ms: u64,
     append: Append,
 ) -> anyhow::Result<()> {
-    let changed = log.change(name, time_ms, append);
-    match changed
-        .as_ref()
-        .err()
-        .and_then(|error| error.downcast_ref::<Fault>())
-    {
-        Some(fault)
-            if matches!(
-                fault.code,
-                Code::Invalid | Code::TooLarge | Code::TargetNotFound
-            ) =>
-        {
-            import.skip(&format!("setting or pin: {fault}"), &log.group.to_string());
-            Ok(())
-        }
-        _ => changed,
+    let Err(error) = log.change(name, time_ms, append) else {
+        return Ok(());
+    };
+    let fault = error.downcast::<Fault>()?;
+    if ![Code::Invalid, Code::TooLarge, Code::TargetNotFound].contains(&fault.code) {
+        return Err(fault.into());
     }
+    import.skip(&format!("setting or pin: {fault}"), &log.group.to_string());
+    Ok(())
 }
 
 /// Applies the group's settings from the archive. Each change is made only once, so a later import
@@ -364,43 +346,30 @@ fn change_settings<'a>(import: &'a Import<'a>, log: &mut Log, group: &Group) -> 
     {
         change.picture = Contents::new(import, log.group).attachment(picture)?;
     }
-    let time_ms = group.created_ms;
     // `SetOff` leaves no entry that would show it was done, so propose it only until the entry for
     // the settings exists.
     if !group.off.is_empty() && log.seq_of_change("settings").is_none() {
         let op = command::Op::SetOff(SetOff {
             off: group.off.clone(),
         });
-        let cluster_port = &import.services.cluster_port;
-        wait(patiently(|| cluster_port.propose(log.group, op.clone())))?;
+        import.services.propose(log.group, &op)?;
     }
+    let mut apply = |name, append| try_change(import, log, name, group.created_ms, append);
     if change != SettingsChange::default() {
-        try_change(import, log, "settings", time_ms, settings(change))?;
+        apply("settings", settings(change))?;
     }
     if group.slow_ms > 0 {
         let body = SlowBody {
             interval_ms: group.slow_ms,
             ..SlowBody::default()
         };
-        try_change(
-            import,
-            log,
-            "slow mode",
-            time_ms,
-            by_import(Kind::Slow, &body),
-        )?;
+        apply("slow mode", by_import(Kind::Slow, &body))?;
     }
     if !group.data.is_empty() {
         let body = GroupDataBody {
             data: Some(group.data.clone()),
         };
-        try_change(
-            import,
-            log,
-            "data",
-            time_ms,
-            by_import(Kind::Profile, &body),
-        )?;
+        apply("data", by_import(Kind::Profile, &body))?;
     }
     Ok(())
 }

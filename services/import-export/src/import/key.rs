@@ -55,18 +55,11 @@ pub(super) fn claim(
         import.note(group, "it does not get its key, which another group has");
         return Ok(None);
     }
-    store(import, id, key)?;
-    Ok((!held.is_ready).then_some(claim))
-}
-
-/// Stores the key in the row of its group.
-fn store(import: &Import, id: GroupId, key: &str) -> Result<(), Fault> {
-    let port = &import.services.cluster_port;
-    let op = command::Op::SetGroupKey(SetGroupKey { key: key.into() });
-    match wait(patiently(|| port.propose(id, op.clone()))) {
+    let store = command::Op::SetGroupKey(SetGroupKey { key: key.into() });
+    match import.services.propose(id, &store) {
         // During a rolling upgrade the group cannot store its key. A later request tells it.
         Err(fault) if fault.code != Code::UnknownRequest => Err(fault),
-        _ => Ok(()),
+        _ => Ok((!held.is_ready).then_some(claim)),
     }
 }
 

@@ -152,21 +152,20 @@ impl<'a> Log<'a> {
         if header.said_ms > 0 && header.device != 0 {
             self.stand_ins.insert(header.device, key);
         }
-        if header.kind() == Kind::Recall {
-            self.recalled.insert(message);
-        }
-        if header.kind() == Kind::Message {
-            self.imported_ms = self.imported_ms.max(header.said_ms);
-        }
-        if header.kind() == Kind::Join {
-            let user = UserId::from_slice(&header.subject).or(UserId::from_slice(&header.sender));
-            self.joined.extend(user.ok().map(|user| (user, seq)));
-        }
-        if header.kind() == Kind::Profile
-            && let Ok(body) = ProfileBody::decode(entry.body.clone())
-            && let Some(open) = body.settings.and_then(|change| change.open)
-        {
-            self.is_opened_here = open;
+        match header.kind() {
+            Kind::Recall => _ = self.recalled.insert(message),
+            Kind::Message => self.imported_ms = self.imported_ms.max(header.said_ms),
+            Kind::Join => {
+                let user =
+                    UserId::from_slice(&header.subject).or(UserId::from_slice(&header.sender));
+                self.joined.extend(user.ok().map(|user| (user, seq)));
+            }
+            Kind::Profile => {
+                let body = ProfileBody::decode(entry.body.clone()).unwrap_or_default();
+                let open = body.settings.and_then(|change| change.open);
+                self.is_opened_here = open.unwrap_or(self.is_opened_here);
+            }
+            _ => {}
         }
         self.departed
             .extend(folkmoot_ports::removed_user(header).map(|(user, _)| user));
@@ -366,15 +365,12 @@ impl<'a> Log<'a> {
             }),
             ..ForApplication::default()
         });
-        wait(patiently(|| port.propose(self.group, op.clone())))?;
+        self.services.propose(self.group, &op)?;
         self.catch_up()
     }
 
     pub(super) fn propose(&self, history: AddHistory) -> Result<(), Fault> {
-        let (port, op) = (
-            &self.services.cluster_port,
-            command::Op::AddHistory(history),
-        );
-        wait(patiently(|| port.propose(self.group, op.clone()))).map(drop)
+        let op = command::Op::AddHistory(history);
+        self.services.propose(self.group, &op)
     }
 }

@@ -101,11 +101,9 @@ impl<'a, 'l> Messages<'a, 'l> {
         let fitting = message.files.len().min(limits::ATTACHMENTS_MAX);
         let further = message.files.split_off(fitting);
         self.add_part(&message, u64::from(message.edits.is_empty()))?;
-        if further.is_empty() {
-            return Ok(());
-        }
         // An edit repeats the attachments of its message, so it gets no additional messages.
-        if !message.edits.is_empty() || !self.may_edit(key_of(&message.id), &message.author) {
+        let has_parts = !further.is_empty() && message.edits.is_empty();
+        if !has_parts || !self.may_edit(key_of(&message.id), &message.author) {
             return Ok(());
         }
         for (number, files) in (2..).zip(further.chunks(limits::ATTACHMENTS_MAX)) {
@@ -322,16 +320,13 @@ impl<'a, 'l> Messages<'a, 'l> {
                         .skip("reaction beyond the limits of a message", wanted);
                 }
             }
-            let choices = response
-                .choices
-                .iter()
-                .copied()
-                .take(*limits::POLL_OPTIONS.end());
+            let mut choices = response.choices.clone();
+            choices.truncate(*limits::POLL_OPTIONS.end());
             let past = PastResponse {
                 seq: 0,
                 user: user.to_bytes(),
                 emoji,
-                choices: choices.collect(),
+                choices,
             };
             self.summary.participants.insert(user);
             self.waiting_responses.push((key, past));

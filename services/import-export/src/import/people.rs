@@ -473,7 +473,6 @@ impl Plan {
         let (sign_in, person) = (&services.sign_in, &self.person);
         let nick = nick(&person.name);
         let region = self.region();
-        let mut access = None;
         let user = match (&self.identity, self.user) {
             (Identity::User(user), _) => *user,
             (Identity::Account(_), Some(user)) | (Identity::Provider { .. }, Some(user)) => user,
@@ -486,8 +485,11 @@ impl Plan {
                 sign_in.provider_account(issuer, sub, &nick, region).await?
             }
             (Identity::Subject(sub), _) => {
-                access = Some(commands::set_sub(sub)?);
-                sign_in.resolve_in(&services.realm, sub, region).await?
+                let set = commands::set_sub(sub)?;
+                let user = sign_in.resolve_in(&services.realm, sub, region).await?;
+                let port = &services.cluster_port;
+                port.propose(user.self_group(), set).await?;
+                user
             }
             (Identity::Former, _) => {
                 let user = sign_in.resolve_in(FORMER_REALM, &self.mark, region).await?;
@@ -495,12 +497,7 @@ impl Plan {
                 user
             }
         };
-        if let Some(set) = access {
-            services
-                .cluster_port
-                .propose(user.self_group(), set)
-                .await?;
-        }
+
         self.give_kind(services, user).await?;
         sign_in.name_if_nameless(user, &nick).await?;
         Ok(user)

@@ -26,12 +26,10 @@ pub(super) struct Wanted {
 /// Parses the end of a file name. Returns the local times, in seconds since 1970, that its
 /// ambiguous date can mean, and the number in `(COPY)`, which is 0 if the name has none.
 fn times(end: &str) -> (Vec<i64>, u32) {
-    let end = end.rsplit_once('.').map_or(
-        end,
-        |(start, ending)| {
-            if ending.contains(' ') { end } else { start }
-        },
-    );
+    let end = match end.rsplit_once('.') {
+        Some((start, extension)) if !extension.contains(' ') => start,
+        _ => end,
+    };
     let (end, copy) = end.rsplit_once(" (").unwrap_or((end, ""));
     let copy = copy.trim_end_matches(')').parse().unwrap_or(0);
     let parts = end.split(|c: char| !c.is_ascii_digit());
