@@ -15,7 +15,6 @@ mod states;
 mod waiting_folders;
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
@@ -72,7 +71,6 @@ pub struct Request {
     /// Saves the states too, even if they are not due.
     pub state: bool,
     /// Accepts the loss of the uploaded files that are missing now.
-    #[serde(default)]
     pub accepts_loss: bool,
 }
 
@@ -85,10 +83,8 @@ pub struct Progress {
     /// For each shard that the node leads, the time up to which the backup can restore it.
     pub shards: BTreeMap<u32, u64>,
     /// The earliest time at which the backup can restore all shards that the node leads.
-    #[serde(default)]
     pub from_ms: u64,
     /// The index of the last saved entry of each shard that the node leads.
-    #[serde(default)]
     pub saved: BTreeMap<u32, u64>,
 }
 
@@ -155,8 +151,8 @@ pub struct Backups {
     /// The shards that this node leads, each with its term.
     writers: Mutex<BTreeMap<ShardId, (u64, Arc<ShardWriter>)>>,
     outcomes: Mutex<BTreeMap<Task, Outcome>>,
-    lost_files: AtomicU64,
-    uploaders_of_lost_files: Mutex<BTreeSet<u32>>,
+    /// The number of lost files that the last round has found, and the nodes that had uploaded them.
+    lost_files: Mutex<(u64, BTreeSet<u32>)>,
     served: Mutex<Served>,
     runs: Arc<Runs>,
 }
@@ -178,8 +174,7 @@ impl Backups {
             requests: watch::Sender::default(),
             writers: Mutex::default(),
             outcomes: Mutex::default(),
-            lost_files: AtomicU64::new(0),
-            uploaders_of_lost_files: Mutex::default(),
+            lost_files: Mutex::default(),
             runs,
         });
         let (cluster, weak) = (&backups.node.cluster, Arc::downgrade(&backups));
@@ -298,8 +293,7 @@ impl Backups {
             }
             self.writers.lock().clear();
             self.outcomes.lock().clear();
-            self.lost_files.store(0, Ordering::Relaxed);
-            self.uploaders_of_lost_files.lock().clear();
+            *self.lost_files.lock() = Default::default();
         }
     }
 
@@ -511,9 +505,9 @@ impl Backups {
             waiting.insert(folder.clone());
         }
         result?;
-        self.lost_files.store(lost as u64, Ordering::Relaxed);
+
         let uploaders = owners.iter().filter_map(|owner| owner.parse::<u32>().ok());
-        *self.uploaders_of_lost_files.lock() = uploaders.collect();
+        *self.lost_files.lock() = (lost as u64, uploaders.collect());
         anyhow::ensure!(
             lost == 0,
             "uploaded files are missing ({lost}) that this node has not deleted. The backup keeps their copies. Check `media` and `s3_bucket`, or bring them back on this node with `folkmoot restore URL --key FILE --config FILE --files-of {}`. To give them up, run `folkmoot backup now --accept-loss`",
@@ -616,15 +610,9 @@ impl Backups {
 
     fn progress(&self) -> Progress {
         let asked = self.requests.borrow().all;
-        let is_behind = |task: &Task| {
-            let outcomes = self.outcomes.lock();
-            outcomes
-                .get(task)
-                .is_none_or(|outcome| outcome.requests < asked)
-        };
-        let is_behind = [Task::Logs, Task::States, Task::Files, Task::Archive]
-            .iter()
-            .any(is_behind);
+        let answered = |task: &Task| self.outcomes.lock().get(task).map(|done| done.requests);
+        let tasks = [Task::Logs, Task::States, Task::Files, Task::Archive];
+        let is_behind = tasks.iter().any(|task| answered(task) < Some(asked));
         let writers = self.writers();
         let restorable = writers.iter().filter(|writer| writer.is_restorable());
         Progress {
@@ -669,17 +657,17 @@ impl Backups {
     /// Returns statistics on lost files. It combines the backup's findings with the media
     /// service's, so it also works with backups off.
     fn losses(&self) -> Figures {
-        let mut figures = Figures {
-            lost_files: self.lost_files.load(Ordering::Relaxed),
-            uploaders_of_lost_files: self.uploaders_of_lost_files.lock().clone(),
-            ..Figures::default()
-        };
+        let (mut lost_files, mut uploaders_of_lost_files) = self.lost_files.lock().clone();
         if let Some(media) = &self.node.media {
-            figures.lost_files = figures.lost_files.max(media.lost_files());
+            lost_files = lost_files.max(media.lost_files());
             let uploaders = media.uploaders_of_lost_files().into_iter();
-            (figures.uploaders_of_lost_files).extend(uploaders.map(|node| node.0));
+            uploaders_of_lost_files.extend(uploaders.map(|node| node.0));
         }
-        figures
+        Figures {
+            lost_files,
+            uploaders_of_lost_files,
+            ..Figures::default()
+        }
     }
 }
 

@@ -104,14 +104,11 @@ async fn check_points(
     later: &Catalog,
     report: &mut Report,
 ) -> anyhow::Result<()> {
-    let mut names = Vec::new();
-    for shards in earlier.series.values() {
-        for objects in shards.values() {
-            names.extend(objects.points.iter().map(|point| point.name.clone()));
-        }
-    }
-    for name in names {
-        let point: Point = match repository.find(&name).await {
+    let shards = earlier.series.values().flat_map(|shards| shards.values());
+    let points = Vec::from_iter(shards.flat_map(|objects| &objects.points));
+    for point in points {
+        let name = &point.name;
+        let point: Point = match repository.find(name).await {
             Ok(Some(json)) => serde_json::from_slice(&json)?,
             Err(error) if !error.is::<Damaged>() => return Err(error),
             _ => continue,

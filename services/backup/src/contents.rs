@@ -4,16 +4,14 @@
 use anyhow::Context;
 use bytes::Bytes;
 use folkmoot_storage::keys::slots::Slots;
-use folkmoot_storage::{Direction, Read, Table, keys, value};
+use folkmoot_storage::{Read, Table, keys, value};
 use folkmoot_wire::RegionId;
 use folkmoot_wire::proto::Head;
 use serde::{Deserialize, Serialize};
 
 use crate::keys::PublicKey;
+use crate::named_files::each_in_range;
 use crate::repository::Repository;
-
-/// Heads that are read at once.
-const HEADS_PAGE: usize = 1_024;
 
 /// The state of a shard after one log entry. It is JSON and not encrypted, so that nodes can check
 /// that the backup is complete.
@@ -40,20 +38,15 @@ pub(crate) fn digest_of_groups(
     (region, slots): (RegionId, Slots),
     key: &PublicKey,
 ) -> anyhow::Result<String> {
-    let (mut from, to) = keys::slots::range(region, slots.0, slots.1);
+    let (from, to) = keys::slots::range(region, slots.0, slots.1);
     let mut hasher = blake3::Hasher::new();
-    loop {
-        let page = read.scan(Table::Heads, &from, &to, HEADS_PAGE, Direction::Forward)?;
-        let Some((last, _)) = page.last() else {
-            return Ok(key.hash("groups", hasher.finalize().as_bytes()));
-        };
-        from = keys::successor(last);
-        for (group, head) in page {
-            let head: Head = value::decode_value(head)?;
-            hasher.update(&group).update(&head.seq.to_be_bytes());
-            hasher.update(&head.chain).update(&head.rows_digest);
-        }
-    }
+    each_in_range(read, Table::Heads, (from, &to[..]), |group, head| {
+        let head: Head = value::decode_value(head)?;
+        hasher.update(&group).update(&head.seq.to_be_bytes());
+        hasher.update(&head.chain).update(&head.rows_digest);
+        Ok(())
+    })?;
+    Ok(key.hash("groups", hasher.finalize().as_bytes()))
 }
 
 /// Consecutive committed batches of a shard.

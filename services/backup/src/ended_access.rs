@@ -239,29 +239,24 @@ fn restored_people(
     if users.is_empty() {
         return Ok(people);
     }
-    let store = RocksStore::open(folder.store(), &RocksOptions::default())?;
-    each(&store, Table::Rows, |key, value| {
-        match own_row(key, value).filter(|(user, _)| users.contains(user)) {
-            Some((user, person)) if person.is_some() || !people.contains_key(&user) => {
-                people.insert(user, person.unwrap_or_default());
-            }
-            _ => {}
+    each_row(folder, |key, value| {
+        if let Some((user, person)) = own_row(key, value).filter(|(user, _)| users.contains(user))
+            && (person.is_some() || !people.contains_key(&user))
+        {
+            people.insert(user, person.unwrap_or_default());
         }
-        Ok(())
     })?;
-    store.close()?;
     Ok(people)
 }
 
-fn restored_credentials(folder: &Folder) -> anyhow::Result<RestoredCredentials> {
-    let mut credentials = RestoredCredentials::default();
+/// Calls `visit` with the key and the value of each row in the restored store.
+fn each_row(folder: &Folder, mut visit: impl FnMut(&Bytes, Bytes)) -> anyhow::Result<()> {
     let store = RocksStore::open(folder.store(), &RocksOptions::default())?;
     each(&store, Table::Rows, |key, value| {
-        credentials.add_restored_row(key, &value);
+        visit(key, value);
         Ok(())
     })?;
-    store.close()?;
-    Ok(credentials)
+    Ok(store.close()?)
 }
 
 /// Pauses the moderation check if a `later` state sends no messages to its URL. Returns whether it did.
@@ -294,7 +289,10 @@ pub(crate) async fn keep(
     // The backups of the shards end at slightly different times. A restore to the end must not lock
     // out somebody who has changed their password in between.
     if plan.is_time_chosen {
-        later.credentials = restored_credentials(folder)?;
+        let credentials = &mut later.credentials;
+        each_row(folder, |key, value| {
+            credentials.add_restored_row(key, &value)
+        })?;
     }
     let mut all_series = catalog.series.keys();
     later.credentials.is_from_older_series = all_series.any(|series| series.began_ms > plan.at_ms);

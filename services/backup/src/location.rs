@@ -1,6 +1,6 @@
 //! Where a backup is: a folder, or a prefix in an S3 bucket.
 
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 use anyhow::{Context, bail, ensure};
 use bytes::Bytes;
@@ -87,11 +87,7 @@ impl Location {
     /// # Errors
     /// When the URL is invalid, or the folder cannot be used.
     pub async fn open(&self) -> anyhow::Result<Storage> {
-        self.open_with(|folder| {
-            ensure!(folder.is_dir(), "there is no folder {}", folder.display());
-            Ok(())
-        })
-        .await
+        self.open_with(false).await
     }
 
     /// Opens the place, and creates a missing folder.
@@ -99,15 +95,16 @@ impl Location {
     /// # Errors
     /// As [`open`](Self::open).
     pub async fn create(&self) -> anyhow::Result<Storage> {
-        self.open_with(|_| Ok(())).await
+        self.open_with(true).await
     }
 
-    async fn open_with(&self, check: fn(&Path) -> anyhow::Result<()>) -> anyhow::Result<Storage> {
+    async fn open_with(&self, creates_folder: bool) -> anyhow::Result<Storage> {
         let target = self.target()?;
         // A folder on the network can hang, and an S3 client reads the system's certificates.
         let opening = tokio::task::spawn_blocking(move || match target {
             Target::Folder(folder) => {
-                check(&folder)?;
+                let is_usable = creates_folder || folder.is_dir();
+                ensure!(is_usable, "there is no folder {}", folder.display());
                 let objects = Objects::in_folder(&folder)
                     .with_context(|| format!("cannot use the folder {}", folder.display()))?;
                 anyhow::Ok((objects, String::new()))

@@ -110,15 +110,27 @@ pub(crate) fn each(
     table: Table,
     mut visit: impl FnMut(&Bytes, Bytes) -> anyhow::Result<()>,
 ) -> anyhow::Result<()> {
-    let mut from = Bytes::new();
+    let whole_table = (Bytes::new(), keys::TABLE_END);
+    each_in_range(store, table, whole_table, |key, value| {
+        visit(&keys::migrated::group_key(&key), value)
+    })
+}
+
+/// Calls `visit` for each key from `from` up to `to`, as it is stored, and its value.
+pub(crate) fn each_in_range(
+    store: &dyn Read,
+    table: Table,
+    (mut from, to): (Bytes, &[u8]),
+    mut visit: impl FnMut(Bytes, Bytes) -> anyhow::Result<()>,
+) -> anyhow::Result<()> {
     loop {
-        let page = store.scan(table, &from, keys::TABLE_END, PAGE, Direction::Forward)?;
+        let page = store.scan(table, &from, to, PAGE, Direction::Forward)?;
         let Some((last, _)) = page.last() else {
             return Ok(());
         };
         from = keys::successor(last);
         for (key, value) in page {
-            visit(&keys::migrated::group_key(&key), value)?;
+            visit(key, value)?;
         }
     }
 }

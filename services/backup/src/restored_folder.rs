@@ -171,13 +171,8 @@ impl PlaceForFiles {
             return Ok(self.scratch.join("uploads").exists());
         }
         for owner in owners {
-            if self
-                .objects
-                .list(&owner.to_string())
-                .try_next()
-                .await?
-                .is_some()
-            {
+            let first = self.objects.list(&owner.to_string()).try_next().await?;
+            if first.is_some() {
                 return Ok(true);
             }
         }

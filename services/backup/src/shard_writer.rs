@@ -44,6 +44,7 @@ const PAGES_AT_ONCE: usize = 4;
 pub struct Diverged(ShardId);
 
 /// How much of a shard the backup contains.
+#[derive(Default)]
 struct Progress {
     /// The index of the last saved entry. `None` until this writer has checked the backup.
     saved: Option<u64>,
@@ -112,15 +113,8 @@ impl ShardWriter {
     #[must_use]
     pub fn new(shard: ShardId, raft: Arc<RaftShard>, series: Series, now_ms: u64) -> Self {
         let progress = Mutex::new(Progress {
-            saved: None,
-            gapless_after: 0,
-            mark: None,
-            marked_ms: 0,
-            state: None,
             safe_ms: now_ms,
-            from_ms: 0,
-            is_verified: false,
-            has_lost: false,
+            ..Progress::default()
         });
         Self {
             shard,
@@ -487,7 +481,12 @@ async fn save_pages(
         pages = rest;
         let Some((label, page)) = next? else { break };
         let name = saved.get(&label).cloned();
-        travelling.push_back(save_page(repository, label, page, name));
+        travelling.push_back(async move {
+            match name {
+                Some(name) => Ok(name),
+                None => repository.put_sealed(&label, page).await,
+            }
+        });
         if travelling.len() >= PAGES_AT_ONCE {
             names.extend(travelling.try_next().await?);
         }
@@ -496,19 +495,6 @@ async fn save_pages(
         names.push(name);
     }
     Ok(names)
-}
-
-/// Saves a page and returns its object name. If `name` is given, the page is already saved.
-async fn save_page(
-    repository: &Repository,
-    label: String,
-    page: Bytes,
-    name: Option<String>,
-) -> anyhow::Result<String> {
-    match name {
-        Some(name) => Ok(name),
-        None => repository.put_sealed(&label, page).await,
-    }
 }
 
 fn encoded(part: LogPart) -> Bytes {

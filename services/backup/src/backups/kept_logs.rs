@@ -86,24 +86,13 @@ impl Backups {
         let leaders: BTreeSet<_> = (replicas.iter())
             .filter_map(|(_, raft)| raft.status().leader)
             .collect();
-        let applied: BTreeMap<u32, u64> = (replicas.iter())
-            .map(|(id, raft)| (id.0, raft.status().last_applied))
-            .collect();
+
         let (cluster, mut calls) = (&self.node.cluster, Vec::new());
         for node in leaders {
             let call = questions::ask::<Progress>(cluster, node, SAVE_LOGS, &(), WAIT);
             calls.push(call);
         }
-        let mut saved = BTreeMap::new();
-        for progress in join_all(calls).await.into_iter().flatten() {
-            // A node of an earlier release reports no indexes, but has saved all that it had when
-            // it was asked.
-            if progress.saved.is_empty() && progress.error.is_none() {
-                let shards = progress.shards.keys();
-                saved.extend(shards.filter_map(|id| Some((*id, *applied.get(id)?))));
-            }
-            saved.extend(progress.saved);
-        }
-        saved
+        let answers = join_all(calls).await.into_iter().flatten();
+        answers.flat_map(|progress| progress.saved).collect()
     }
 }

@@ -1,5 +1,6 @@
 //! Makes restored shards a cluster whose only node is the founder.
 
+use crate::named_files::each_in_range;
 use std::collections::BTreeMap;
 
 use anyhow::Context;
@@ -10,12 +11,9 @@ use folkmoot_ports::restored::{FIRST_NEW_NODE, PAUSED, RESTORED_AT};
 use folkmoot_replication::meta::{settle_again, shared_config};
 use folkmoot_replication::placement::FOUNDER;
 use folkmoot_replication::placement::residency::permits;
-use folkmoot_storage::{Batch, Direction, Store, Table, keys, value};
+use folkmoot_storage::{Batch, Store, Table, keys, value};
 use folkmoot_wire::proto::{MetaState, NodeRecord, Setting};
 use folkmoot_wire::{NodeId, RegionId, ShardId};
-
-/// Records of table Inbox that are read at once.
-const PAGE: usize = 1_024;
 
 /// Returns the index after which all logs start again. It must exceed every lost index, because
 /// clients remember versions from the lost part of the logs, and must never take a new change for
@@ -147,31 +145,17 @@ fn forget_lost_deliveries(
     store: &dyn Store,
     next_deliveries: &BTreeMap<ShardId, u64>,
 ) -> anyhow::Result<()> {
-    let mut from = Bytes::new();
-    loop {
-        let page = store.scan(
-            Table::Inbox,
-            &from,
-            keys::TABLE_END,
-            PAGE,
-            Direction::Forward,
-        )?;
-        let Some((last, _)) = page.last() else {
-            return Ok(());
-        };
-        from = keys::successor(last);
-        let mut batch = Batch::new();
-        for (key, number) in page {
-            let (_, source) = keys::inbox::parse(keys::migrated::split(&key).1)?;
-            let sent = next_deliveries
-                .get(&source)
-                .map_or(0, |next| next.saturating_sub(1));
-            if u64::from_be_bytes(number[..].try_into()?) > sent {
-                batch.put(Table::Inbox, key, sent.to_be_bytes().to_vec());
-            }
+    let (mut batch, whole_table) = (Batch::new(), (Bytes::new(), keys::TABLE_END));
+    each_in_range(store, Table::Inbox, whole_table, |key, number| {
+        let (_, source) = keys::inbox::parse(keys::migrated::split(&key).1)?;
+        let next = next_deliveries.get(&source);
+        let sent = next.map_or(0, |next| next.saturating_sub(1));
+        if u64::from_be_bytes(number[..].try_into()?) > sent {
+            batch.put(Table::Inbox, key, sent.to_be_bytes().to_vec());
         }
-        store.write(batch)?;
-    }
+        Ok(())
+    })?;
+    Ok(store.write(batch)?)
 }
 
 #[cfg(test)]

@@ -43,6 +43,7 @@ pub struct Wanted {
 }
 
 /// How one shard gets to the wanted time.
+#[derive(Default)]
 pub(super) struct ShardPlan {
     /// The saved state to start from. With `None`, the shard starts as it was created: empty, or
     /// with the groups of its parent.
@@ -139,7 +140,8 @@ impl Plan {
         let mut all_series = catalog.series.iter();
         let has_begun = |began_ms: u64| wanted.at_ms.is_none_or(|at_ms| began_ms <= at_ms);
         let found = all_series.rfind(|(series, _)| has_begun(series.began_ms));
-        let (_, shards) = found.ok_or_else(|| lacking("the backup has no data from that time"))?;
+        let no_data = || Lacking("the backup has no data from that time".to_owned());
+        let (_, shards) = found.ok_or_else(no_data)?;
         let ends = || shards.values().filter_map(ShardObjects::end_ms);
         let newest_ms = ends().max().unwrap_or(0);
         let at_ms = match wanted.at_ms {
@@ -164,7 +166,7 @@ impl Plan {
         if !is_chosen && planner.at_ms + SILENT_LOSS_MS < newest_ms {
             let (all, some) = (format_rfc3339(planner.at_ms), format_rfc3339(newest_ms));
             let what = format!("the backup has all shards up to {all}, and some up to {some}");
-            return Err(lacking(what));
+            bail!(Lacking(what));
         }
         Ok(Self {
             shards: planner.all_shards(&meta).await?,
@@ -258,10 +260,6 @@ impl ShardPlan {
 #[error("{0}")]
 struct Lacking(String);
 
-fn lacking(what: impl Into<String>) -> anyhow::Error {
-    Lacking(what.into()).into()
-}
-
 struct Planner<'a> {
     reader: &'a Reader,
     catalog: &'a Catalog,
@@ -275,11 +273,8 @@ impl Planner<'_> {
     /// Moves the restore time forward, so that shards that were given up with their region do not
     /// limit it.
     async fn pass_lost_shards(&mut self) -> anyhow::Result<()> {
-        let Some(meta_ms) = self
-            .shards
-            .get(&ShardId::META)
-            .and_then(ShardObjects::end_ms)
-        else {
+        let meta_objects = self.shards.get(&ShardId::META);
+        let Some(meta_ms) = meta_objects.and_then(ShardObjects::end_ms) else {
             return Ok(());
         };
         self.at_ms = meta_ms;
@@ -379,13 +374,7 @@ impl Planner<'_> {
             (None, Some(None)) if objects.first_index().is_none_or(|first| first == 0) => 0,
             (None, Some(None)) if may_be_empty => {
                 self.short_shards.push((id, 0));
-                return Ok(ShardPlan {
-                    state: None,
-                    after: 0,
-                    log: nothing.chain(0),
-                    later_states: Vec::new(),
-                    state_bytes: 0,
-                });
+                return Ok(ShardPlan::default());
             }
             (None, _) => bail!(Lacking(format!(
                 "the backup has no complete state of shard {id} from before {}",

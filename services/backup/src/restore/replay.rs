@@ -119,23 +119,18 @@ impl Replay<'_> {
                 return Ok(None);
             }
             let machine = open_machine(shard, self.cluster, self.store)?;
+            let mut short_shards = self.plan.short_shards.iter();
             let inherits = self.plan.shards.get(&shard.id);
             let inherits = inherits.filter(|steps| steps.state.is_none());
             ensure!(
                 inherits.is_none_or(|steps| steps.after <= machine.applied_index())
-                    || self.is_short(shard.parent),
+                    || short_shards.any(|(id, _)| Some(*id) == shard.parent),
                 "the backup lacks the beginning of the log of shard {}: choose a later time",
                 shard.id
             );
             self.machines.insert(shard.id, machine);
         }
         Ok(self.machines.get_mut(&shard.id))
-    }
-
-    /// Whether the backup of this shard ends before the restored time. False for `None`.
-    fn is_short(&self, shard: Option<ShardId>) -> bool {
-        let mut short = self.plan.short_shards.iter();
-        short.any(|(id, _)| Some(*id) == shard)
     }
 
     fn apply(&mut self, shard: &Shard, at: At, payload: &Bytes) -> anyhow::Result<()> {
