@@ -5,7 +5,6 @@ use std::net::IpAddr;
 
 use folkmoot_actions::erasure::check_not_last_owner;
 
-use crate::passkey_sign_in::RECENT_MS;
 use crate::refusal::Refusal;
 use crate::sessions::SignedInUser;
 use crate::state::SignIn;
@@ -26,9 +25,8 @@ impl SignIn {
         check_not_last_owner(&*self.cluster_port, user).map_err(|_| Refusal::LastOwner)?;
         if signed_in.has_password && self.check_admits_password(user).is_ok() {
             self.hash_of_right_password(user, password, client).await?;
-        } else if signed_in.session.created_ms + RECENT_MS < self.cluster_port.wall_ms() {
-            return Err(Refusal::SignInAgain);
+            return Ok(());
         }
-        Ok(())
+        self.check_recent_sign_in(signed_in)
     }
 }

@@ -8,7 +8,9 @@ use folkmoot_actions::commands::{self, NewGroup};
 use folkmoot_actions::{entrance, invite_holds, invites_of, kinds};
 use folkmoot_edge::auth::accounts::ACCOUNT_REALM;
 use folkmoot_wire::entry::SALT_LEN;
-use folkmoot_wire::proto::{Append, AskToJoin, Invite, JoinBody, Kind, SetInvite, command, row};
+use folkmoot_wire::proto::{
+    Append, AskToJoin, GroupValue, Invite, JoinBody, Kind, SetInvite, command,
+};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{
     ClientMsgId, Code, Fault, GroupId, MessageId, Slot, UserId, id_text, limits, text,
@@ -79,11 +81,8 @@ impl SignIn {
             let has_time = !(1..=now_ms).contains(&invite.account_until_ms);
             has_secret && has_time && invite.until_ms > now_ms
         });
-        let (Some(row::Value::Group(value)), Some(invite)) =
-            (value.and_then(|row| row.value), invite)
-        else {
-            return Err(Refusal::LinkEnded);
-        };
+        let value: Option<GroupValue> = value.and_then(|row| row.content());
+        let (value, invite) = value.zip(invite).ok_or(Refusal::LinkEnded)?;
         let may = UserId::from_slice(&invite.by).is_ok_and(|by| self.may_invite_accounts(by));
         if value.dissolved
             || (invite.accounts && !may)

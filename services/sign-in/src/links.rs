@@ -78,16 +78,8 @@ impl SignIn {
             secret.has_hash(&held.hash) && held.user.is_empty() && held.until_ms > now_ms
         });
         let held = held.ok_or(Refusal::LinkEnded)?;
-        self.check_creator(held.by.as_ref(), IssuedLink::OwnerLink)
-            .await?;
-        Ok(held)
-    }
-
-    async fn check_creator(&self, by: Option<&Creator>, link: IssuedLink) -> Result<(), Refusal> {
-        match creator_may(&*self.cluster_port, by, link).await? {
-            true => Ok(()),
-            false => Err(Refusal::LinkEnded),
-        }
+        let may = creator_may(&*self.cluster_port, held.by.as_ref(), IssuedLink::OwnerLink).await?;
+        may.then_some(held).ok_or(Refusal::LinkEnded)
     }
 
     /// Uses the owner's link for a new account, or for the account that has this name and password.
@@ -179,8 +171,9 @@ impl SignIn {
         // A link from before the account was disabled needs no check here: disabling has removed
         // it.
         judge(Credential::Standing, &person, now_ms).map_err(Fault::from)?;
-        self.check_creator(held.by.as_ref(), IssuedLink::PasswordLink(user))
-            .await?;
+        let issued = IssuedLink::PasswordLink(user);
+        let may = creator_may(&*self.cluster_port, held.by.as_ref(), issued).await?;
+        may.ok_or(Refusal::LinkEnded)?;
         Ok((user, secret, credentials.name))
     }
 

@@ -269,7 +269,7 @@ impl Oidc {
         pending: &Pending,
     ) -> Result<String, OidcError> {
         let issuer = self.issuer(provider);
-        let _turn = issuer.turn()?;
+        let _permit = discovery::take_permit(&issuer.sign_ins)?;
         let discovered = issuer.current(&self.caller).await;
         let discovered = self.noted(provider, pending.began_ms, discovered)?;
         let mut url = discovered.authorization.clone();
@@ -326,7 +326,7 @@ impl Oidc {
     ) -> Result<Finished, OidcError> {
         check_callback(provider, pending, callback, now_ms)?;
         let issuer = self.issuer(provider);
-        let _turn = issuer.turn()?;
+        let _permit = discovery::take_permit(&issuer.sign_ins)?;
         let asked = async {
             let discovered = issuer.current(&self.caller).await?;
             let form = [
@@ -496,7 +496,7 @@ impl Oidc {
         now_ms: u64,
     ) -> Result<Logout, OidcError> {
         let issuer = self.issuer(provider);
-        let _turn = issuer.logout_turn()?;
+        let _permit = discovery::take_permit(&issuer.logouts)?;
         let claims = issuer.signed_claims(&self.caller, logout_token).await?;
         Logout::of(&claims, provider, now_ms)
     }
@@ -514,7 +514,7 @@ impl Oidc {
             &self.public_caller
         };
         let issuer = self.issuer(provider);
-        let _turn = issuer.picture_turn()?;
+        let _permit = discovery::take_permit(&issuer.pictures)?;
         let request = caller.request(Method::GET, caller.check(url)?);
         let answer = caller.send(request).await?;
         if !answer.status().is_success() {

@@ -17,9 +17,9 @@ use crate::state::SignIn;
 
 /// The purpose with which the challenge for a sign-in is sealed.
 const FOR_SIGN_IN: &str = "passkey";
-/// How long after a sign-in a person can add a passkey, in milliseconds. A thief of a session
-/// must not get a lasting key, which also opens the console.
-pub(crate) const RECENT_MS: u64 = 10 * 60_000;
+/// How long after a sign-in a person can add a passkey or a provider, or delete the account without
+/// a password, in milliseconds. A thief of a session must not get a lasting way in.
+const RECENT_MS: u64 = 10 * 60_000;
 
 /// The purpose with which the challenge for a new passkey is sealed. It binds the challenge to the
 /// user and the session.
@@ -33,6 +33,12 @@ impl SignIn {
     pub fn passkey_domain(&self) -> Option<&str> {
         let host = self.url()?.host();
         host.parse::<IpAddr>().is_err().then_some(host)
+    }
+
+    /// Refuses a session that began more than `RECENT_MS` ago.
+    pub(crate) fn check_recent_sign_in(&self, signed_in: &SignedInUser) -> Result<(), Refusal> {
+        let is_recent = signed_in.session.created_ms + RECENT_MS >= self.cluster_port.wall_ms();
+        is_recent.ok_or(Refusal::SignInAgain)
     }
 
     fn required_domain(&self) -> Result<&str, Fault> {
@@ -93,9 +99,7 @@ impl SignIn {
     ) -> Result<Value, Refusal> {
         let domain = self.required_domain()?;
         self.check_may_add_passkey(signed_in)?;
-        if signed_in.session.created_ms + RECENT_MS < self.cluster_port.wall_ms() {
-            return Err(Refusal::SignInAgain);
-        }
+        self.check_recent_sign_in(signed_in)?;
         let held = self.passkeys(signed_in.user).await?;
         // Checks the limit now, before the device stores a passkey that the account would refuse.
         if held.len() >= limits::PASSKEYS {

@@ -1,6 +1,7 @@
 //! Decides who may sign in with a password or a passkey, without an identity provider.
 
 use folkmoot_actions::access::{admits_password, is_live};
+use folkmoot_replication::meta::role_record;
 use folkmoot_wire::proto::{AccountSession, CredentialsValue, MetaState};
 use folkmoot_wire::{Code, Fault, UserId, providers};
 
@@ -87,15 +88,14 @@ impl SignIn {
 
     pub(crate) fn has_role(&self, user: UserId) -> bool {
         let placement = self.cluster_port.placement();
-        (placement.state().roles.iter()).any(|record| record.user == user.to_bytes())
+        role_record(placement.state(), &user.to_bytes()).is_some()
     }
 
     /// The name of the provider whose group gives the user their role, if the role comes from a
     /// provider.
     fn source_of_role(&self, user: UserId) -> Option<String> {
         let placement = self.cluster_port.placement();
-        let mut records = placement.state().roles.iter();
-        let record = records.find(|record| record.user == user.to_bytes())?;
+        let record = role_record(placement.state(), &user.to_bytes())?;
         providers::source_of_role(record).map(str::to_owned)
     }
 

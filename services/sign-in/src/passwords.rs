@@ -137,20 +137,17 @@ impl Recipe {
 /// Checks a new password of the account with this sign-in name.
 pub(crate) fn check_new(password: &str, name: &str) -> Result<(), Refusal> {
     let (least, most) = (limits::PASSWORD_MIN, limits::PASSWORD_MAX);
-    if !(least..=most).contains(&text::length(password)) {
-        let why = format!("a password must have {least} to {most} characters");
-        return Err(Refusal::BadPassword(why));
-    }
-    if sign_in_name(password) == name {
-        let why = "the password must not be the name".to_owned();
-        return Err(Refusal::BadPassword(why));
-    }
-    if common::is_common(&sign_in_name(password), name) {
-        let why =
-            "this password is among the first that others guess: take several unrelated words";
-        return Err(Refusal::BadPassword(why.to_owned()));
-    }
-    Ok(())
+    let why = if !(least..=most).contains(&text::length(password)) {
+        format!("a password must have {least} to {most} characters")
+    } else if sign_in_name(password) == name {
+        "the password must not be the name".to_owned()
+    } else if common::is_common(&sign_in_name(password), name) {
+        "this password is among the first that others guess: take several unrelated words"
+            .to_owned()
+    } else {
+        return Ok(());
+    };
+    Err(Refusal::BadPassword(why))
 }
 
 #[cfg(test)]

@@ -82,13 +82,10 @@ impl PendingLogins {
         let mut pending = self.0.lock();
         if let Some((known, last_ms)) = pending.get_mut(&code) {
             *last_ms = now_ms;
-            return match known.hash == laptop.hash && known.asked_ms + CODE_MS > now_ms {
-                true => Ok(()),
-                false => Err(Fault::new(
-                    Code::Invalid,
-                    "nobody has confirmed the code within 10 minutes: run `folkmoot login` again",
-                )),
-            };
+            let is_valid = known.hash == laptop.hash && known.asked_ms + CODE_MS > now_ms;
+            let detail =
+                "nobody has confirmed the code within 10 minutes: run `folkmoot login` again";
+            return is_valid.ok_or_else(|| Fault::new(Code::Invalid, detail));
         }
         pending.retain(|_, (_, last_ms)| *last_ms + SILENCE_MS > now_ms);
         let neighbours = pending.values();

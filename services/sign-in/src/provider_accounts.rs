@@ -160,11 +160,8 @@ impl SignIn {
         }
         let mut former = entry.former;
         if !provider.subs_realm.is_empty() {
-            former.extend(
-                holder(port, &provider.subs_realm, &person.sub)
-                    .await?
-                    .former,
-            );
+            let by_sub = holder(port, &provider.subs_realm, &person.sub).await?;
+            former.extend(by_sub.former);
         }
         for user in former {
             let held = self.account(user, Source::Home).await?.person;

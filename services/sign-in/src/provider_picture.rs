@@ -1,8 +1,9 @@
 //! Copies a person's picture from their provider.
 
 use anyhow::Context;
+use folkmoot_actions::access::person_of;
 use folkmoot_ports::media::{MediaService, NewFile, picture_id};
-use folkmoot_wire::proto::{SetDetails, command, row};
+use folkmoot_wire::proto::{SetDetails, command};
 use folkmoot_wire::row::RowKey;
 use futures_util::{StreamExt, stream};
 
@@ -26,8 +27,7 @@ impl SignIn {
         };
         let (cluster_port, group) = (&self.cluster_port, vouched.user.self_group());
         let row = cluster_port.row_at_home(group, RowKey::Person).await?;
-        let person = row.and_then(|row| row.value);
-        if matches!(person, Some(row::Value::Person(person)) if person.picture_hlc != 0) {
+        if person_of(row).picture_hlc != 0 {
             return Ok(());
         }
         let media = media.context("no files here")?;

@@ -23,9 +23,6 @@ use crate::refusal::Refusal;
 use crate::sessions::SignedInUser;
 use crate::state::{SignIn, Source};
 
-/// How long after a sign-in a person can attach a provider, in milliseconds. A thief of a session
-/// must not get a lasting way in.
-const RECENT_MS: u64 = 10 * 60_000;
 /// The purpose with which an ordinary pending sign-in is sealed.
 const PURPOSE: &str = "provider";
 /// The purpose with which a `state` is sealed that contains the URL of the second step of a
@@ -133,38 +130,37 @@ impl SignIn {
         name: &str,
         signed_in: &SignedInUser,
     ) -> Result<Departure, Refusal> {
-        let now_ms = self.cluster_port.wall_ms();
-        if signed_in.session.created_ms + RECENT_MS < now_ms {
-            return Err(Refusal::SignInAgain);
-        }
+        self.check_recent_sign_in(signed_in)?;
         // A script in the page can sign in at a provider again without the person.
         if !signed_in.session.provider.is_empty() && self.has_role(signed_in.user) {
             let detail = "you have a role: sign in with your password first, or ask an owner";
             return Err(Refusal::OtherWay(detail));
         }
-        let credentials = self
-            .account(signed_in.user, Source::Home)
-            .await?
-            .credentials;
-        self.check_may_attach(&credentials, name)?;
-        let mut pending = Pending::new(name, false, &self.random(), now_ms);
+        self.check_may_attach(signed_in.user, name).await?;
+        let mut pending = Pending::new(name, false, &self.random(), self.cluster_port.wall_ms());
         pending.is_to_attach = true;
         self.leave(oidc, &for_attaching(signed_in), &pending).await
     }
 
     /// Refuses to attach a provider if another one already rechecks this account. Otherwise a
     /// person who has left that one could return through a provider that they attached themselves.
-    fn check_may_attach(&self, credentials: &CredentialsValue, name: &str) -> Result<(), Refusal> {
+    /// Returns the account's credentials.
+    async fn check_may_attach(
+        &self,
+        user: UserId,
+        name: &str,
+    ) -> Result<CredentialsValue, Refusal> {
+        let credentials = self.account(user, Source::Home).await?.credentials;
         let placement = self.cluster_port.placement();
         let decides = |other: &Provider| {
             other.name != name
                 && providers::recheck_seconds(other) > 0
-                && identity_at(credentials, other).is_some()
+                && identity_at(&credentials, other).is_some()
         };
         let detail = "your access depends on another provider: ask an owner to attach this one";
         match placement.state().providers.iter().any(decides) {
             true => Err(Refusal::OtherWay(detail)),
-            false => Ok(()),
+            false => Ok(credentials),
         }
     }
 
@@ -264,10 +260,8 @@ impl SignIn {
         let (provider, finished) = self.receive(oidc, (&purpose, false), arrival).await?;
         let person = &finished.person;
         let credentials = self
-            .account(signed_in.user, Source::Home)
-            .await?
-            .credentials;
-        self.check_may_attach(&credentials, &provider.name)?;
+            .check_may_attach(signed_in.user, &provider.name)
+            .await?;
         let held = identity_at(&credentials, &provider);
         let former = match provider.subs_realm.as_str() {
             "" => None,

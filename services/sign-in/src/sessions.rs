@@ -364,16 +364,11 @@ impl SignIn {
             true => self.newest_account(user).await,
             false => self.account(user, Source::Nearest).await,
         };
-        let ended = match account {
-            Ok(account) => {
-                let ids = ids_to_end(&account, &hash, with_consoles);
-                if !ids.is_empty() {
-                    return self.sign_out(user, ids).await;
-                }
-                // A replica may not have a new session yet, so only the home can say that a session
-                // does not exist.
-                self.end_by_cookie(user, &hash, with_consoles).await
-            }
+        let ended = match account.map(|account| ids_to_end(&account, &hash, with_consoles)) {
+            Ok(ids) if !ids.is_empty() => return self.sign_out(user, ids).await,
+            // A replica may not have a new session yet, so only the home can say that a session
+            // does not exist.
+            Ok(_) => self.end_by_cookie(user, &hash, with_consoles).await,
             Err(fault) => Err(fault),
         };
         match ended {

@@ -8,9 +8,9 @@ use folkmoot_actions::access::{Credential, End, SessionClaim, judge, with_mark};
 use folkmoot_ports::{ClusterPort, UserCreation};
 use folkmoot_wire::proto::change_sign_in::Change;
 use folkmoot_wire::proto::{
-    ChangeSignIn, CredentialsValue, MetaState, PersonValue, SessionsValue, command, row,
+    ChangeSignIn, CredentialsValue, GroupValue, MetaState, PersonValue, SessionsValue, command,
 };
-use folkmoot_wire::row::RowKey;
+use folkmoot_wire::row::{RowKey, RowValue};
 use folkmoot_wire::{Code, Fault, UserId, providers};
 use parking_lot::Mutex;
 use tokio::time::sleep;
@@ -198,35 +198,31 @@ impl SignIn {
 
     pub(crate) async fn account(&self, user: UserId, source: Source) -> Result<Account, Fault> {
         let (credentials, sessions, person) = tokio::join!(
-            self.row(user, RowKey::Credentials, source),
-            self.row(user, RowKey::Sessions, source),
-            self.row(user, RowKey::Person, source),
+            self.row::<CredentialsValue>(user, RowKey::Credentials, source),
+            self.row::<SessionsValue>(user, RowKey::Sessions, source),
+            self.row::<PersonValue>(user, RowKey::Person, source),
         );
-        let mut account = Account::default();
-        for value in [credentials?, sessions?, person?].into_iter().flatten() {
-            match value {
-                row::Value::Credentials(credentials) => account.credentials = credentials,
-                row::Value::Sessions(sessions) => account.sessions = sessions,
-                row::Value::Person(person) => account.person = person,
-                _ => {}
-            }
-        }
-        Ok(account)
+        Ok(Account {
+            credentials: credentials?.unwrap_or_default(),
+            sessions: sessions?.unwrap_or_default(),
+            person: person?.unwrap_or_default(),
+        })
     }
 
-    async fn row(
+    /// Reads a row of the user's self group; `None` if the row or the group does not exist.
+    async fn row<V: RowValue>(
         &self,
         user: UserId,
         key: RowKey,
         source: Source,
-    ) -> Result<Option<row::Value>, Fault> {
+    ) -> Result<Option<V>, Fault> {
         let read = match source {
             Source::Nearest => self.cluster_port.row(user.self_group(), key).await,
             Source::Home => self.cluster_port.row_at_home(user.self_group(), key).await,
         };
         match read {
             Err(fault) if fault.code == Code::NotFound => Ok(None),
-            read => Ok(read?.and_then(|row| row.value)),
+            read => Ok(read?.and_then(|row| row.content())),
         }
     }
 
@@ -261,7 +257,8 @@ impl SignIn {
     /// Waits until the user's self group exists, and returns the user.
     pub(crate) async fn when_ready(&self, user: UserId) -> Result<UserId, Fault> {
         for pause_ms in NEW_USER_MS {
-            if self.row(user, RowKey::Group, Source::Home).await?.is_some() {
+            let group: Option<GroupValue> = self.row(user, RowKey::Group, Source::Home).await?;
+            if group.is_some() {
                 return Ok(user);
             }
             sleep(Duration::from_millis(pause_ms)).await;

@@ -7,7 +7,7 @@ use std::time::Duration;
 use folkmoot_actions::access::sessions_of;
 use folkmoot_ports::restored;
 use folkmoot_wire::UserId;
-use folkmoot_wire::proto::AccountSession;
+use folkmoot_wire::proto::{AccountSession, ProviderGrant};
 use folkmoot_wire::row::RowKey;
 use tokio::time::timeout;
 
@@ -18,16 +18,10 @@ use crate::state::SignIn;
 /// down.
 const READ_WAIT: Duration = Duration::from_secs(1);
 
-/// The refresh token of a session, and the hash that names its issuer and client.
-pub(crate) struct SpareToken {
-    token: String,
-    client: bytes::Bytes,
-}
-
 /// The refresh tokens that can be revoked once the sessions `ids` have ended, without affecting
 /// other sessions. A provider may revoke more than the given token: Keycloak all of one browser,
 /// and Google, which names no browser, all of the person.
-fn spare(sessions: &[AccountSession], ids: &[u64]) -> Vec<SpareToken> {
+fn spare(sessions: &[AccountSession], ids: &[u64]) -> Vec<ProviderGrant> {
     let (ending, staying): (Vec<_>, Vec<_>) =
         sessions.iter().partition(|held| ids.contains(&held.id));
     let spare = ending.into_iter().filter_map(|ends| {
@@ -37,10 +31,7 @@ fn spare(sessions: &[AccountSession], ids: &[u64]) -> Vec<SpareToken> {
             (stays.grant.as_ref()).is_some_and(|held| held.client == grant.client)
                 && (one == other || one.is_empty() || other.is_empty())
         };
-        (!staying.iter().any(is_related)).then(|| SpareToken {
-            token: grant.refresh_token.clone(),
-            client: grant.client.clone(),
-        })
+        (!staying.iter().any(is_related)).then(|| grant.clone())
     });
     spare.collect()
 }
@@ -52,7 +43,7 @@ impl SignIn {
     }
 
     /// The tokens to revoke after the end of these sessions.
-    pub(crate) async fn spare_tokens(&self, user: UserId, ids: &[u64]) -> Vec<SpareToken> {
+    pub(crate) async fn spare_tokens(&self, user: UserId, ids: &[u64]) -> Vec<ProviderGrant> {
         let placement = self.cluster_port.placement();
         // A trial restore must not revoke tokens, because the original cluster still uses them.
         if placement.state().providers.is_empty() || restored::is_paused(placement.state()) {
@@ -66,16 +57,16 @@ impl SignIn {
     }
 
     /// Revokes refresh tokens at their providers in the background, with one attempt for each.
-    pub(crate) fn revoke(&self, tokens: Vec<SpareToken>) {
+    pub(crate) fn revoke(&self, tokens: Vec<ProviderGrant>) {
         let placement = self.cluster_port.placement();
-        for SpareToken { token, client } in tokens {
+        for grant in tokens {
             let mut all = placement.state().providers.iter();
-            let provider = all.find(|held| client_of(held) == client).cloned();
+            let provider = all.find(|held| client_of(held) == grant.client).cloned();
             let Some((provider, oidc)) = provider.zip(self.revoker.get().cloned()) else {
                 continue;
             };
             tokio::spawn(async move {
-                if let Err(error) = oidc.revoke(&provider, &token).await {
+                if let Err(error) = oidc.revoke(&provider, &grant.refresh_token).await {
                     tracing::info!(%error, provider = provider.name, "the refresh token of an ended session stays valid until it expires");
                 }
             });

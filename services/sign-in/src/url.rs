@@ -75,10 +75,8 @@ impl FromStr for PublicUrl {
         };
         let is_safe = parsed.is_https || (url.scheme() == "http" && parsed.is_loopback());
         let is_only_origin = url.as_str().strip_suffix('/') == Some(parsed.origin());
-        match is_safe && is_only_origin && parsed.port != 0 {
-            true => Ok(parsed),
-            false => Err(InvalidUrl),
-        }
+        let is_valid = is_safe && is_only_origin && parsed.port != 0;
+        is_valid.then_some(parsed).ok_or(InvalidUrl)
     }
 }
 

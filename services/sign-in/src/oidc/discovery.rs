@@ -56,9 +56,12 @@ pub(super) struct Issuer {
     /// The result of the last discovery, and when it finished. The lock lets one request fetch on
     /// behalf of all.
     last: Mutex<Option<(Reading, Instant)>>,
-    waiting: Semaphore,
-    logouts: Semaphore,
-    pictures: Semaphore,
+    /// Limits the sign-ins that wait for the provider.
+    pub(super) sign_ins: Semaphore,
+    /// Limits the logouts that wait for the provider's keys.
+    pub(super) logouts: Semaphore,
+    /// Limits the concurrent downloads of pictures.
+    pub(super) pictures: Semaphore,
 }
 
 impl Issuer {
@@ -66,25 +69,10 @@ impl Issuer {
         Self {
             url: url.to_owned(),
             last: Mutex::default(),
-            waiting: Semaphore::new(WAITING_MAX),
+            sign_ins: Semaphore::new(WAITING_MAX),
             logouts: Semaphore::new(WAITING_MAX),
             pictures: Semaphore::new(PICTURES_MAX),
         }
-    }
-
-    /// Takes a permit for a sign-in. Hold it while the sign-in waits for the provider.
-    pub(super) fn turn(&self) -> Result<SemaphorePermit<'_>, OidcError> {
-        take(&self.waiting)
-    }
-
-    /// Takes a permit for a logout. Hold it while the logout waits for the provider's keys.
-    pub(super) fn logout_turn(&self) -> Result<SemaphorePermit<'_>, OidcError> {
-        take(&self.logouts)
-    }
-
-    /// Takes a permit for fetching a picture. Hold it during the download.
-    pub(super) fn picture_turn(&self) -> Result<SemaphorePermit<'_>, OidcError> {
-        take(&self.pictures)
     }
 
     /// Returns the cached discovery result, or fetches a new one. A success is cached for `FRESH`,
@@ -145,9 +133,9 @@ impl Issuer {
 }
 
 /// Takes a permit without waiting. Fails if none is free.
-fn take(turns: &Semaphore) -> Result<SemaphorePermit<'_>, OidcError> {
+pub(super) fn take_permit(permits: &Semaphore) -> Result<SemaphorePermit<'_>, OidcError> {
     let busy = |_| OidcError::Unavailable("too many requests wait for it".into());
-    turns.try_acquire().map_err(busy)
+    permits.try_acquire().map_err(busy)
 }
 
 /// Fetches and checks the discovery document of `issuer`, and then its signing keys.

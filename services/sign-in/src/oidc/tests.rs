@@ -333,7 +333,7 @@ async fn a_slow_provider_is_given_up_and_few_requests_wait_for_it() {
     assert_fails(world.finish(&callback).await, "timed out");
 
     let issuer = world.oidc.issuer(&world.provider);
-    let _turns: Vec<_> = std::iter::from_fn(|| issuer.turn().ok()).collect();
+    let _turns: Vec<_> = std::iter::from_fn(|| issuer.sign_ins.try_acquire().ok()).collect();
     assert_fails(world.finish(&callback).await, "too many requests");
 }
 

@@ -70,10 +70,8 @@ pub(super) fn check_renewed(
     now_ms: u64,
 ) -> Result<(), OidcError> {
     check_common(claims, provider, date_ms(claims, "exp"), now_ms)?;
-    match claims["sub"].as_str().is_some_and(is_subject) {
-        true => Ok(()),
-        false => Err(wrong("names no person in `sub`")),
-    }
+    let has_subject = claims["sub"].as_str().is_some_and(is_subject);
+    has_subject.ok_or_else(|| wrong("names no person in `sub`"))
 }
 
 pub(super) fn check_id_token(

@@ -100,10 +100,7 @@ impl ReplicatedRevocations {
                 without_copy(self.stored.all(), &mut holders, &living)
             };
             for page in lone.chunks(PAGE) {
-                let revocations: Vec<Revocation> = page
-                    .iter()
-                    .map(|(_, revocation)| revocation.clone())
-                    .collect();
+                let (_, revocations): (Vec<_>, Vec<_>) = page.iter().cloned().unzip();
                 if let Some(node) = copy(cluster, &revocations, 1, true).await.pop() {
                     note_holder(&mut self.holders.lock(), &revocations, Some(node));
                 }
