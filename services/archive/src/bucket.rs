@@ -110,8 +110,12 @@ impl Bucket {
 
     pub(crate) async fn put_marker(&self, marker: u64) -> Result<(), Fault> {
         let name = self.marker_name(marker);
-        let written = self.objects.put(&name, marker.to_string()).await;
-        written.map_err(|error| failed(&name, &error))
+        self.write(&name, marker.to_string().into()).await
+    }
+
+    async fn write(&self, name: &str, bytes: Bytes) -> Result<(), Fault> {
+        let written = self.objects.put(name, bytes).await;
+        written.map_err(|error| failed(name, &error))
     }
 
     /// Deletes a marker that this node has just written as a trial.
@@ -170,10 +174,7 @@ impl Bucket {
         if self.objects.get(&name).await.is_ok_and(|has| has == bytes) {
             return Ok(false);
         }
-        let written = self.objects.put(&name, bytes).await;
-        written
-            .map(|()| true)
-            .map_err(|error| failed(&name, &error))
+        self.write(&name, bytes).await.map(|()| true)
     }
 
     /// Fails with `conflict` if the bucket lacks the marker, or with `unavailable` if it does not
@@ -203,9 +204,7 @@ impl ArchiveBucket for Bucket {
             return Err(Fault::new(Code::Unavailable, detail));
         };
         self.check_marker(marker).await?;
-        let name = self.name(PARTS, part);
-        let written = self.objects.put(&name, bytes).await;
-        written.map_err(|error| failed(&name, &error))
+        self.write(&self.name(PARTS, part), bytes).await
     }
 
     async fn get(&self, part: &PartName, size: u32) -> Result<Bytes, Fault> {

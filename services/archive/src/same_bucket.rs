@@ -8,7 +8,7 @@ use folkmoot_cluster::Cluster;
 use folkmoot_cluster::questions;
 use folkmoot_ports::ClockPort;
 use folkmoot_ports::archive::setting_of;
-use folkmoot_wire::{Code, Fault};
+use folkmoot_wire::{Code, Fault, NodeId};
 use futures_util::future::join_all;
 use tokio::time::timeout;
 
@@ -82,15 +82,20 @@ pub(super) async fn adopt(cluster: &Cluster, bucket: &Bucket, marker: u64) -> Re
     in_time(bucket.put_marker(marker)).await
 }
 
+/// The nodes with votes that are alive, which may include this node.
+pub(super) fn living_voters(cluster: &Cluster) -> Vec<NodeId> {
+    let placement = cluster.view.placement();
+    let mut nodes: Vec<NodeId> = placement.nodes_with_votes().map(|(id, _)| id).collect();
+    nodes.retain(|id| *id == cluster.me() || cluster.view.alive(*id));
+    nodes
+}
+
 /// Fails unless each live voting node finds `marker` in its bucket.
 async fn ask_voters(cluster: &Cluster, marker: u64) -> Result<(), Fault> {
-    let (placement, wait) = (cluster.view.placement(), WAIT + questions::WAIT);
-    let (mut nodes, mut calls) = (Vec::new(), Vec::new());
-    for (node, _) in placement.nodes_with_votes() {
-        if node == cluster.me() || cluster.view.alive(node) {
-            nodes.push(node);
-            calls.push(questions::ask::<()>(cluster, node, TOPIC, &marker, wait));
-        }
+    let (nodes, wait) = (living_voters(cluster), WAIT + questions::WAIT);
+    let mut calls = Vec::new();
+    for node in &nodes {
+        calls.push(questions::ask::<()>(cluster, *node, TOPIC, &marker, wait));
     }
     let answers = join_all(calls).await;
     for (node, answer) in nodes.into_iter().zip(answers) {

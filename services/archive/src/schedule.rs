@@ -20,6 +20,7 @@ use tokio::time::sleep;
 use super::bucket::Bucket;
 use super::claims::Claim;
 use super::collector::{Collected, Collector, Times};
+use crate::same_bucket::living_voters;
 
 /// The file in the data folder that stores [`Progress`]. It is not kept in the bucket, because
 /// nodes from before a restore could then report slices as done, and nobody would remove their
@@ -85,13 +86,6 @@ async fn renew_claim(cluster: &Cluster, bucket: &Bucket) {
 /// has no archive setting, but may still have objects.
 fn has_work(state: &MetaState) -> bool {
     !is_paused(state) && (setting_of(state).is_some() || live_since_ms(state) > 0)
-}
-
-fn living_voters(cluster: &Cluster) -> Vec<NodeId> {
-    let placement = cluster.view.placement();
-    let mut nodes: Vec<NodeId> = placement.nodes_with_votes().map(|(id, _)| id).collect();
-    nodes.retain(|id| *id == cluster.me() || cluster.view.alive(*id));
-    nodes
 }
 
 async fn collect_due(cluster: &Cluster, bucket: &Bucket, folder: &Folder) -> anyhow::Result<()> {

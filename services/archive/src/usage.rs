@@ -9,7 +9,6 @@ use folkmoot_cluster::Cluster;
 use folkmoot_ports::archive::PartName;
 use folkmoot_ports::{LogRange, ReadPort};
 use folkmoot_wire::archive::Part;
-use folkmoot_wire::limits;
 use folkmoot_wire::proto::{Head, Row, row};
 use folkmoot_wire::row::{RowKey, RowKind};
 
@@ -71,15 +70,7 @@ impl Usage for Cluster {
         if let Some(absent) = why_absent(head.as_ref(), is_dissolved, last) {
             return Some(absent);
         }
-        let range = LogRange {
-            after: last - 1,
-            before: last + 1,
-            limit: 1,
-            max_bytes: limits::PAGE_BYTES,
-            backward: false,
-            reader: None,
-        };
-        let page = port.stored_log(group, range).await.ok()?;
+        let page = port.stored_log(group, LogRange::entry(last)).await.ok()?;
         let chain = page.entries().next()?.chain.clone();
         Some(LastEntry::Present(chain))
     }

@@ -110,12 +110,7 @@ impl Backlog {
             }
         }
         let backlog = Arc::clone(self);
-        let remove = move || {
-            for number in taken {
-                backlog.remove(number);
-            }
-        };
-        let _ = spawn_blocking(remove).await;
+        let _ = spawn_blocking(move || backlog.remove(&taken)).await;
         self.is_moving.send_replace(outcome.is_ok());
         outcome
     }
@@ -157,12 +152,14 @@ impl Backlog {
         numbers.into_iter().filter_map(read).collect()
     }
 
-    /// Forgets an entry that the record has taken.
-    fn remove(&self, number: u64) {
-        self.numbers.lock().remove(&number);
-        // A file that cannot be removed is sent again after the next start, and the record
-        // recognizes the duplicate.
-        let _ = fs::remove_file(self.folder.path().join(number.to_string()));
+    /// Forgets the entries that the record has taken.
+    fn remove(&self, numbers: &[u64]) {
+        for number in numbers {
+            self.numbers.lock().remove(number);
+            // A file that cannot be removed is sent again after the next start, and the record
+            // recognizes the duplicate.
+            let _ = fs::remove_file(self.folder.path().join(number.to_string()));
+        }
     }
 
     fn read(&self, number: u64) -> anyhow::Result<Entry> {

@@ -129,15 +129,12 @@ impl AuditLog {
             backward,
             ..LogRange::between(after, before)
         };
-        let (slice, later) = match before {
-            u64::MAX => (
-                self.read(record, range(0, 0, true)).await?,
-                LogSlice::default(),
-            ),
-            _ => (
-                self.read(record, range(0, before, true)).await?,
-                self.read(record, range(before - 1, 0, false)).await?,
-            ),
+        let is_first_page = before == u64::MAX;
+        let end = if is_first_page { 0 } else { before };
+        let slice = self.read(record, range(0, end, true)).await?;
+        let later = match is_first_page {
+            true => LogSlice::default(),
+            false => self.read(record, range(before - 1, 0, false)).await?,
         };
         let oldest = slice.entries.first().and_then(|e| e.decode_header().ok());
         // Stop once entries were committed before `since_ms`: their actions began even earlier.

@@ -177,16 +177,11 @@ fn self_signed(hosts: &[&str], now: Duration) -> anyhow::Result<(String, Zeroizi
     }
     let mut params = rcgen::CertificateParams::new(names)?;
     params.distinguished_name = edge_subject(&key);
-    params.not_before = time(now.saturating_sub(DAY))?;
-    params.not_after = time(now + LIFE)?;
+    let epoch = time::OffsetDateTime::UNIX_EPOCH;
+    params.not_before = epoch + now.saturating_sub(DAY);
+    params.not_after = epoch + now + LIFE;
     let certificate = params.self_signed(&key)?;
     Ok((certificate.pem(), Zeroizing::new(key.serialize_pem())))
-}
-
-fn time(since: Duration) -> anyhow::Result<time::OffsetDateTime> {
-    Ok(time::OffsetDateTime::from_unix_timestamp(
-        since.as_secs() as i64
-    )?)
 }
 
 #[cfg(test)]

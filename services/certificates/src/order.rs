@@ -61,10 +61,10 @@ pub(super) async fn order(
         true => NewOrder::new(&identifiers).profile(PROFILE_FOR_ADDRESSES),
         false => NewOrder::new(&identifiers),
     };
-    let replacing = match replaces {
-        Some(id) => Some(account.new_order(&new().replaces(id)).await),
-        None => None,
-    };
+    let mut replacing = None;
+    if let Some(id) = replaces {
+        replacing = Some(account.new_order(&new().replaces(id)).await);
+    }
     let mut order = match replacing {
         Some(Ok(order)) => order,
         Some(Err(Error::Api(busy))) if matches!(busy.status, Some(429 | 503)) => {

@@ -36,11 +36,7 @@ impl AcmeCertificate {
     pub(super) fn kept(folder: &Folder, host: &str, now: Duration) -> Option<Self> {
         let text = Zeroizing::new(folder.read(FILE).ok()?);
         let acme_certificate = Self::parse(&text).ok()?;
-        let is_for_host = acme_certificate
-            .plan
-            .names
-            .first()
-            .is_some_and(|name| name == host);
+        let is_for_host = acme_certificate.plan.names.first()? == host;
         (is_for_host && acme_certificate.validity.ends > now).then_some(acme_certificate)
     }
 

@@ -113,17 +113,13 @@ pub fn answer(
         Ok(_) => return None,
         Err(_) => return unreadable(packet),
     };
-    let mut reply = Message::response(query.metadata.id, query.metadata.op_code);
-    reply.metadata.recursion_desired = query.metadata.recursion_desired;
-    reply.add_queries(query.queries.iter().take(1).cloned());
+
     let mut responder = Responder {
-        zone: &zone.name,
-        acme_alias: zone.acme_alias.as_ref(),
-        console: zone.console.as_ref(),
+        zone,
         steering,
         client: from,
         seed,
-        reply,
+        reply: empty_reply(&query),
     };
     let code = responder.respond(&query);
     let mut reply = responder.reply;
@@ -147,16 +143,23 @@ pub fn use_tcp(packet: &[u8]) -> Option<Vec<u8>> {
     if query.metadata.message_type != MessageType::Query {
         return None;
     }
-    let mut reply = Message::response(query.metadata.id, query.metadata.op_code);
+    let mut reply = empty_reply(&query);
     reply.metadata.truncation = true;
-    reply.metadata.recursion_desired = query.metadata.recursion_desired;
     // Without an EDNS record, a resolver concludes that this server does not know EDNS (RFC 6891,
     // 7).
     if query.edns.is_some() {
         reply.set_edns(own_edns());
     }
-    reply.add_queries(query.queries.into_iter().take(1));
+
     encode(&reply, UDP_MAX_WITHOUT_EDNS)
+}
+
+/// A reply that only repeats the query's question.
+fn empty_reply(query: &Message) -> Message {
+    let mut reply = Message::response(query.metadata.id, query.metadata.op_code);
+    reply.metadata.recursion_desired = query.metadata.recursion_desired;
+    reply.add_queries(query.queries.iter().take(1).cloned());
+    reply
 }
 
 fn own_edns() -> Edns {
@@ -180,18 +183,12 @@ fn unreadable(packet: &[u8]) -> Option<Vec<u8>> {
     let is_response = header[2] & 0x80 != 0;
     let id = u16::from_be_bytes([header[0], header[1]]);
     let reply = Message::error_msg(id, OpCode::Query, ResponseCode::FormErr);
-    if is_response {
-        None
-    } else {
-        reply.to_vec().ok()
-    }
+    reply.to_vec().ok().filter(|_| !is_response)
 }
 
 /// Fills the answer to one query.
 struct Responder<'a> {
-    zone: &'a Name,
-    acme_alias: Option<&'a Name>,
-    console: Option<&'a Name>,
+    zone: &'a Zone,
     steering: &'a Steering,
     /// The address of the client, or that of its resolver.
     client: IpAddr,
@@ -212,7 +209,7 @@ impl Responder<'_> {
         let [question] = &query.queries[..] else {
             return ResponseCode::FormErr;
         };
-        let is_ours = self.zone.zone_of(question.name());
+        let is_ours = self.zone.name.zone_of(question.name());
         let is_transfer = matches!(question.query_type(), RecordType::AXFR | RecordType::IXFR);
         if !is_ours || is_transfer || question.query_class() != DNSClass::IN {
             return ResponseCode::Refused;
@@ -250,11 +247,7 @@ impl Responder<'_> {
             own.options_mut().insert(EdnsOption::Subnet(used));
         }
         self.reply.set_edns(own);
-        if edns.version() == 0 {
-            Ok(())
-        } else {
-            Err(ResponseCode::BADVERS)
-        }
+        (edns.version() == 0).ok_or(ResponseCode::BADVERS)
     }
 
     /// Adds the records that the question asks for.
@@ -272,9 +265,9 @@ impl Responder<'_> {
                 .add_answer(Record::from_rdata(name, ZONE_TTL, alias));
             return ResponseCode::NoError;
         }
-        if name != *self.zone {
-            let hosts = nodes(&directory, self.zone, &name);
-            let is_console = self.console == Some(&name);
+        if name != self.zone.name {
+            let hosts = nodes(&directory, &self.zone.name, &name);
+            let is_console = self.zone.console.as_ref() == Some(&name);
             for kind in kinds {
                 if is_console {
                     self.edges(&name, kind);
@@ -286,7 +279,7 @@ impl Responder<'_> {
             // A name also exists if a known name lies below it, because NXDOMAIN would deny those
             // names too (RFC 8020).
             let advertised = directory.hosts.iter().filter_map(advertised_name);
-            let mut known = advertised.chain(self.console.cloned());
+            let mut known = advertised.chain(self.zone.console.clone());
             let exists = !hosts.is_empty() || known.any(|known| name.zone_of(&known));
             return if exists {
                 ResponseCode::NoError
@@ -313,14 +306,14 @@ impl Responder<'_> {
     /// Returns the CNAME target for `name`, if it is the `_acme-challenge` name of the zone, the
     /// console or a node.
     fn acme_alias_of(&self, name: &Name, directory: &Directory) -> Option<Name> {
-        let alias = self.acme_alias?;
+        let alias = self.zone.acme_alias.as_ref()?;
         if !name.iter().next()?.eq_ignore_ascii_case(ACME_LABEL) {
             return None;
         }
         let proved = name.base_name();
-        let exists = proved == *self.zone
-            || self.console == Some(&proved)
-            || !nodes(directory, self.zone, &proved).is_empty();
+        let exists = proved == self.zone.name
+            || self.zone.console.as_ref() == Some(&proved)
+            || !nodes(directory, &self.zone.name, &proved).is_empty();
         exists.then(|| alias.clone())
     }
 
@@ -342,7 +335,7 @@ impl Responder<'_> {
             .steering
             .choose(self.client, None, EDGES_MAX, self.seed);
         for (place, (edge, host, _)) in chosen.iter().enumerate() {
-            let Some(target) = node_name(edge.node, self.zone) else {
+            let Some(target) = node_name(edge.node, &self.zone.name) else {
                 continue;
             };
             let service = SVCB::new(place as u16 + 1, target, parameters(host));
@@ -353,9 +346,9 @@ impl Responder<'_> {
     }
 
     fn name_servers(&mut self, directory: &Directory) {
-        for (server, host) in servers(directory, self.zone) {
+        for (server, host) in servers(directory, &self.zone.name) {
             let record = RData::NS(NS(server.clone()));
-            let record = Record::from_rdata(self.zone.clone(), ZONE_TTL, record);
+            let record = Record::from_rdata(self.zone.name.clone(), ZONE_TTL, record);
             self.reply.add_answer(record);
             for kind in [RecordType::A, RecordType::AAAA] {
                 self.reply.add_additionals(addresses(&server, [host], kind));
@@ -365,14 +358,14 @@ impl Responder<'_> {
 
     fn soa(&self) -> Record {
         let directory = self.steering.directory();
-        let first = servers(&directory, self.zone).next();
-        let server = first.map_or_else(|| self.zone.clone(), |(server, _)| server);
-        let contact = self.zone.prepend_label("hostmaster");
-        let contact = contact.unwrap_or_else(|_| self.zone.clone());
+        let first = servers(&directory, &self.zone.name).next();
+        let server = first.map_or_else(|| self.zone.name.clone(), |(server, _)| server);
+        let contact = self.zone.name.prepend_label("hostmaster");
+        let contact = contact.unwrap_or_else(|_| self.zone.name.clone());
         // No secondary server copies this zone, so the serial and the timers for secondaries are
         // constant.
         let soa = SOA::new(server, contact, 1, 3_600, 600, 86_400, EDGES_TTL);
-        Record::from_rdata(self.zone.clone(), EDGES_TTL, RData::SOA(soa))
+        Record::from_rdata(self.zone.name.clone(), EDGES_TTL, RData::SOA(soa))
     }
 }
 
@@ -452,15 +445,13 @@ fn addresses<'a>(
 /// numbers of their keys.
 fn parameters(host: &Host) -> Vec<(SvcParamKey, SvcParamValue)> {
     let protocols = Alpn(vec![String::from_utf8_lossy(ALPN_CLIENT).into_owned()]);
-    let v4 = host.addresses.iter().filter_map(|address| match address {
-        IpAddr::V4(v4) => Some(A(*v4)),
-        IpAddr::V6(_) => None,
-    });
-    let v6 = host.addresses.iter().filter_map(|address| match address {
-        IpAddr::V6(v6) => Some(AAAA(*v6)),
-        IpAddr::V4(_) => None,
-    });
-    let (v4, v6): (Vec<A>, Vec<AAAA>) = (v4.collect(), v6.collect());
+    let (mut v4, mut v6) = (Vec::new(), Vec::new());
+    for address in &host.addresses {
+        match *address {
+            IpAddr::V4(address) => v4.push(A(address)),
+            IpAddr::V6(address) => v6.push(AAAA(address)),
+        }
+    }
     let mut parameters = vec![
         (SvcParamKey::Alpn, SvcParamValue::Alpn(protocols)),
         (SvcParamKey::Port, SvcParamValue::Port(host.port)),

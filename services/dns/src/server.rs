@@ -10,7 +10,6 @@ use std::time::{Duration, Instant};
 use folkmoot_steering::Steering;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpListener, TcpStream, UdpSocket};
-use tokio::sync::Semaphore;
 use tokio::time::timeout;
 
 use crate::answer::{Transport, Zone, answer, use_tcp};
@@ -82,14 +81,12 @@ async fn serve_udp(socket: &UdpSocket, server: &Server) {
 }
 
 async fn serve_tcp(listener: &TcpListener, server: &Arc<Server>) {
-    let free = Arc::new(Semaphore::new(CONNECTIONS));
     let mut connections = tokio::task::JoinSet::new();
     loop {
-        // Only `close` makes this fail, and nobody calls it.
-        let Ok(permit) = Arc::clone(&free).acquire_owned().await else {
-            return;
-        };
         while connections.try_join_next().is_some() {}
+        if connections.len() >= CONNECTIONS {
+            connections.join_next().await;
+        }
         match listener.accept().await {
             Ok((stream, from)) => {
                 let server = Arc::clone(server);
@@ -97,7 +94,6 @@ async fn serve_tcp(listener: &TcpListener, server: &Arc<Server>) {
                     if let Err(error) = serve_connection(stream, from, &server).await {
                         tracing::debug!(%error, %from, "a DNS connection ended");
                     }
-                    drop(permit);
                 });
             }
             Err(error) => {

@@ -24,7 +24,6 @@ use folkmoot_cluster::questions;
 use folkmoot_ports::ClusterPort;
 use folkmoot_ports::archive::setting_of;
 use folkmoot_ports::erasure_proof::ErasureProof;
-use folkmoot_storage::StoreError;
 use folkmoot_wire::proto::SweepValue;
 use folkmoot_wire::{Code, Fault, UserId};
 use parking_lot::Mutex;
@@ -120,12 +119,6 @@ impl Erasures {
             self.settling.run(),
             self.settling.logs.run()
         );
-    }
-
-    /// Schedules a purge of this node's files for these sweeps. Each is given as the person and the
-    /// time at which the sweep ended.
-    pub(crate) fn purge_here(&self, sweeps: &[(UserId, u64)]) -> Result<(), StoreError> {
-        self.local.note_all(sweeps)
     }
 
     /// Asks all nodes about an erasure whose sweep has ended. The request also schedules a purge on

@@ -57,7 +57,7 @@ pub(super) fn reason(fault: Fault) -> String {
     }
 }
 
-pub(super) fn store_fault(error: &StoreError) -> Fault {
+pub(super) fn store_fault(error: StoreError) -> Fault {
     Fault::new(Code::Internal, error.to_string())
 }
 
@@ -75,7 +75,7 @@ impl LocalPurges {
         let user: UserId = question.user.parse().map_err(|_| Code::Invalid)?;
         self.node.cluster.purges.note_erased(user);
         let erasure = erasure_id(user, question.ended_ms);
-        self.look_up(erasure).map_err(|error| store_fault(&error))
+        self.look_up(erasure).map_err(store_fault)
     }
 
     /// Durably schedules one purge for these erasures, without waiting for a node to ask about

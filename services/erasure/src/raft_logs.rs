@@ -58,10 +58,8 @@ impl RaftLogs {
                 Fault::new(Code::Busy, detail)
             })?;
         }
-        match scope == self.scope() {
-            true => Ok(()),
-            false => Err(Fault::new(Code::Busy, "the replicas have just changed")),
-        }
+        let has_changed = || Fault::new(Code::Busy, "the replicas have just changed");
+        (scope == self.scope()).ok_or_else(has_changed)
     }
 
     /// Succeeds if this node has purged. If not, schedules a purge.

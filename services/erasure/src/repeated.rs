@@ -152,7 +152,7 @@ impl RepeatedRemovals {
         // Request a purge explicitly: the restore has also written the values from before the
         // erasure, even if it has replayed the whole erasure. Such an erasure already has its
         // certificate, so no sweep asks for a purge.
-        let noted = erasures.purge_here(&ended);
+        let noted = erasures.local.note_all(&ended);
         noted.context("cannot note the erasures in the store")?;
         remove(&self.file)
     }

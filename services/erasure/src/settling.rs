@@ -181,8 +181,8 @@ impl Settling {
         for region in regions {
             batch.put(Table::Node, mark_key(*region), vec![1_u8]);
         }
-        store.write(batch).map_err(|error| store_fault(&error))?;
-        store.sync().map_err(|error| store_fault(&error))
+        store.write(batch).map_err(store_fault)?;
+        store.sync().map_err(store_fault)
     }
 
     /// Returns whether it has erased something abroad.
@@ -231,7 +231,7 @@ impl Settling {
             move || (TABLES.into_iter()).try_for_each(|table| store.rewrite(table, &ranges));
         let rewritten = tokio::task::spawn_blocking(rewrite).await;
         let rewritten = rewritten.map_err(|_| Code::Unavailable)?;
-        rewritten.map_err(|error| store_fault(&error))
+        rewritten.map_err(store_fault)
     }
 
     /// Also waits until this node's placement has the confirmation, or it would purge again.

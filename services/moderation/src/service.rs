@@ -118,19 +118,15 @@ impl Moderation {
 
     /// Compiles the settings, and makes them this node's rules.
     fn take(&self, settings: Settings) -> Result<(), Fault> {
-        let Settings {
-            lists,
-            check,
-            new_user_hours,
-        } = settings;
-        let is_on = !lists.is_empty() || check.is_some() || new_user_hours > 0;
+        let (lists, check) = (settings.lists, settings.check);
+        let is_on = !lists.is_empty() || check.is_some() || settings.new_user_hours > 0;
         self.matches
             .lock()
             .retain(|name, _| lists.iter().any(|list| list.name == *name));
         let rules = Rules {
             words: Words::new(lists)?,
             check,
-            new_user_ms: u64::from(new_user_hours) * 3_600_000,
+            new_user_ms: u64::from(settings.new_user_hours) * 3_600_000,
         };
         self.rules.store(is_on.then(|| Arc::new(rules)));
         self.is_on.store(is_on, Ordering::Release);

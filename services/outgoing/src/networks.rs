@@ -37,10 +37,7 @@ impl FromStr for Networks {
                 "" if !part.contains('/') => most,
                 bits => bits.parse().map_err(|_| invalid())?,
             };
-            match bits <= most {
-                true => Ok((ip, bits)),
-                false => Err(invalid()),
-            }
+            (bits <= most).then_some((ip, bits)).ok_or_else(invalid)
         });
         Ok(Self {
             allowed: networks.collect::<Result<_, _>>()?,

@@ -233,24 +233,21 @@ impl LocalSearch {
     /// The first seq that the reader can read. `None`: the user is no member, or the query names
     /// other groups.
     fn visible_from(&self, wanted: &Wanted, place: &Place) -> Result<Option<u64>, StoreError> {
-        let mut from = 0;
+        let (keyspace, mut from) = (place.keyspace(&*self.store), 0);
         if let Some(user) = wanted.user {
-            let keyspace = place.keyspace(&*self.store);
             let row = log::read_row(&keyspace, &place.group, &RowKey::Member(user))?;
             let Ok(member) = member_of(row) else {
                 return Ok(None);
             };
             from = member.authority.map_or(0, |member| member.visible_from);
         }
-        let is_allowed = wanted.query.groups.is_empty()
-            || (wanted.query).allows_group(place.group, &self.name_of(place)?);
-        Ok(is_allowed.then_some(from))
-    }
-
-    fn name_of(&self, place: &Place) -> Result<String, StoreError> {
-        let row = log::read_row(&place.keyspace(&*self.store), &place.group, &RowKey::Group)?;
+        if wanted.query.groups.is_empty() {
+            return Ok(Some(from));
+        }
+        let row = log::read_row(&keyspace, &place.group, &RowKey::Group)?;
         let group: GroupValue = row.and_then(Row::content).unwrap_or_default();
-        Ok(group.name)
+        let is_allowed = wanted.query.allows_group(place.group, &group.name);
+        Ok(is_allowed.then_some(from))
     }
 
     /// Loads the candidates the way a history request does, and adds the hits to `answer` until the

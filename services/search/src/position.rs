@@ -32,16 +32,11 @@ impl Position {
         let Some(position) = position else {
             return Bytes::new();
         };
-        let (time, seq) = (position.time_ms.to_be_bytes(), position.seq.to_be_bytes());
-        let rank = [position.rank.0 as u8];
-        [
-            &rank[..],
-            &time[..],
-            &seq[..],
-            &position.group.as_bytes()[..],
-        ]
-        .concat()
-        .into()
+        let mut cursor = vec![position.rank.0 as u8];
+        cursor.extend(position.time_ms.to_be_bytes());
+        cursor.extend(position.seq.to_be_bytes());
+        cursor.extend_from_slice(&position.group.as_bytes()[..]);
+        cursor.into()
     }
 
     pub(crate) fn decode(mut bytes: &[u8]) -> Result<Option<Self>, Fault> {

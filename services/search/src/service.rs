@@ -167,15 +167,12 @@ impl ClusterSearch {
                 let detail = "the conversation is encrypted, so only its devices can search it";
                 return Err(Fault::new(Code::Forbidden, detail));
             }
-            let mut own = None;
+            let mut hidden = Vec::new();
             if let Some(user) = user {
                 let row = self.cluster_port.row(user.self_group(), RowKey::Own(group));
-                own = or_nothing(row.await)?;
+                hidden = or_nothing(row.await)?.map(hidden_of).unwrap_or_default();
             }
-            return Ok(Groups::from([(
-                group,
-                own.map(hidden_of).unwrap_or_default(),
-            )]));
+            return Ok(Groups::from([(group, hidden)]));
         };
         let mut groups = Groups::new();
         self.each_row(user, RowKind::Listed, |key, row| {

@@ -124,12 +124,10 @@ pub fn choose(edges: &[Edge], distances: &Distances<'_>, most: usize, seed: u64)
             .collect();
         let free = |at: &usize| u64::from(100 - edges[rated[*at].edge].load.used_percent().min(99));
         let mut ticket = random(seed, chosen.len()) % near.iter().map(free).sum::<u64>();
-        let at = near.iter().find(|at| match ticket.checked_sub(free(at)) {
-            Some(rest) => {
-                ticket = rest;
-                false
-            }
-            None => true,
+        let at = near.iter().find(|at| {
+            let wins = ticket < free(at);
+            ticket = ticket.saturating_sub(free(at));
+            wins
         });
         // The ticket is smaller than the sum, so that one edge always matches.
         let Some(at) = at else { break };
@@ -146,21 +144,15 @@ fn lowest_cost<'a>(rated: impl IntoIterator<Item = &'a Rated>) -> Option<f64> {
 /// The indexes of the edges that accept new clients. If there are none, falls back to full edges,
 /// and then to draining ones.
 fn usable(edges: &[Edge]) -> Vec<usize> {
-    let all = |may: &dyn Fn(&Load) -> bool| -> Vec<usize> {
-        (0..edges.len())
-            .filter(|at| may(&edges[*at].load))
-            .collect()
-    };
-    let free = all(&|load| !load.is_draining && load.used_percent() < FULL_PERCENT);
-    if !free.is_empty() {
-        return free;
-    }
-    let staying = all(&|load| !load.is_draining);
-    if staying.is_empty() {
-        all(&|_| true)
-    } else {
-        staying
-    }
+    let filters: [fn(&Load) -> bool; 3] = [
+        |load| !load.is_draining && load.used_percent() < FULL_PERCENT,
+        |load| !load.is_draining,
+        |_| true,
+    ];
+    let mut lists = filters
+        .into_iter()
+        .map(|may| Vec::from_iter((0..edges.len()).filter(|at| may(&edges[*at].load))));
+    lists.find(|list| !list.is_empty()).unwrap_or_default()
 }
 
 /// The location of the region with the shortest measured round trip from the client's network, and

@@ -58,10 +58,9 @@ pub struct Chosen {
 impl Chosen {
     /// The chosen edges.
     pub fn iter(&self) -> impl Iterator<Item = (&Edge, &Host, &Choice)> {
-        let of = |choice: &Choice| choice.edge;
         self.choices.iter().filter_map(move |choice| {
-            let edge = self.directory.edges.get(of(choice))?;
-            Some((edge, self.directory.hosts.get(of(choice))?, choice))
+            let edge = self.directory.edges.get(choice.edge)?;
+            Some((edge, self.directory.hosts.get(choice.edge)?, choice))
         })
     }
 }

@@ -195,23 +195,14 @@ impl RoundTrips {
             self.new.insert(network, ways);
         }
         let ways = self.new.entry(network).or_default();
-        let at = match ways.iter().position(|way| way.region == region.0) {
-            Some(at) => at,
-            None => {
-                // Evicts the region that was updated longest ago, which is the first.
-                if ways.len() == REGIONS_MAX {
-                    ways.remove(0);
-                }
-                ways.push(Way {
-                    region: region.0,
-                    ..Way::default()
-                });
-                ways.len() - 1
-            }
-        };
-        ways[at..].rotate_left(1);
-        let last = ways.len() - 1;
-        &mut ways[last]
+        let known = ways.iter().position(|way| way.region == region.0);
+        let mut way = known.map(|at| ways.remove(at)).unwrap_or_default();
+        way.region = region.0;
+        // Evicts the region that was updated longest ago, which is the first.
+        if ways.len() == REGIONS_MAX {
+            ways.remove(0);
+        }
+        ways.push_mut(way)
     }
 }
 

@@ -124,42 +124,37 @@ fn user(bytes: &[u8]) -> String {
     id.map(|id| id.to_string()).unwrap_or_default()
 }
 
+/// Decodes the body of an entry. An invalid body gives the default.
+fn decode<M: Message + Default>(body: Bytes) -> M {
+    M::decode(body).unwrap_or_default()
+}
+
 /// Adds the content of an entry. A recalled message has none.
 fn add_body(data: &mut Fields, header: &EntryHeader, body: Bytes) {
     match header.kind() {
         Kind::Message | Kind::Action | Kind::Notice | Kind::Edit => {
-            let content = Content::decode(body).unwrap_or_default();
+            let content = decode::<Content>(body);
             data.add("text", content.text);
             data.add("content_kind", content.kind);
             data.add("data", json_object(&content.data));
             let files = content.attachments.iter().map(file);
             data.add("files", files.collect::<Vec<_>>());
         }
-        Kind::Join => {
-            let join = JoinBody::decode(body).unwrap_or_default();
-            data.add("user_name", join.nick);
-        }
-        Kind::Rename => {
-            let rename = RenameBody::decode(body).unwrap_or_default();
-            data.add("user_name", rename.to);
-        }
-        Kind::Create => {
-            let create = CreateBody::decode(body).unwrap_or_default();
-            data.add("group_name", create.name);
-        }
+        Kind::Join => data.add("user_name", decode::<JoinBody>(body).nick),
+        Kind::Rename => data.add("user_name", decode::<RenameBody>(body).to),
+        Kind::Create => data.add("group_name", decode::<CreateBody>(body).name),
         Kind::Profile => {
             if let Some(new) = app_data::of_profile_entry(&body) {
                 // `null` says that the group has no data any longer.
                 data.0.insert("data".into(), json_object(&new).into());
             }
-            let profile = ProfileBody::decode(body).unwrap_or_default();
-            let settings = profile.settings.unwrap_or_default();
+            let settings = decode::<ProfileBody>(body).settings.unwrap_or_default();
             data.add("group_name", settings.name.unwrap_or_default());
             data.add("topic", settings.topic);
             data.add("announcement", settings.announcement);
         }
         Kind::Role => {
-            let role = RoleBody::decode(body).unwrap_or_default().role;
+            let role = decode::<RoleBody>(body).role;
             let name = match Role::try_from(role as i32).unwrap_or_default() {
                 Role::None => "",
                 Role::ReadOnly => "read_only",
@@ -169,19 +164,12 @@ fn add_body(data: &mut Fields, header: &EntryHeader, body: Bytes) {
             };
             data.add("role", name);
         }
-        Kind::Mute => {
-            let mute = MuteBody::decode(body).unwrap_or_default();
-            data.add("until_ms", mute.until_ms);
-        }
+        Kind::Mute => data.add("until_ms", decode::<MuteBody>(body).until_ms),
         // A user can send any body when they dissolve a group.
         Kind::Dissolve if header.sender.is_empty() => {
-            let dissolve = DissolveBody::decode(body).unwrap_or_default();
-            data.add("deleted", dissolve.deletes);
+            data.add("deleted", decode::<DissolveBody>(body).deletes);
         }
-        Kind::Slow => {
-            let slow = SlowBody::decode(body).unwrap_or_default();
-            data.add("interval_ms", slow.interval_ms);
-        }
+        Kind::Slow => data.add("interval_ms", decode::<SlowBody>(body).interval_ms),
         _ => {}
     }
 }

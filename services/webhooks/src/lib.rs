@@ -18,9 +18,9 @@ mod unread;
 mod wanted;
 mod webhook;
 
+use crate::server::{ANSWER_WAIT, invalid};
 use std::collections::BTreeMap;
 use std::sync::Arc;
-use std::time::Duration;
 
 use folkmoot_outgoing::reqwest::Url;
 use folkmoot_outgoing::{Caller, Networks, Reach, SigningKey};
@@ -29,7 +29,7 @@ use folkmoot_ports::call_log::{CallLog, LastCalls};
 use folkmoot_ports::events::{ConsumerId, Consumers, check_hook};
 use folkmoot_wire::hooks::{ROWS_BIT, UNREAD_BIT};
 use folkmoot_wire::proto::Hook;
-use folkmoot_wire::{Code, Fault, GroupId, limits};
+use folkmoot_wire::{Fault, GroupId, limits};
 
 pub use event_json::{event_name, event_names};
 use kafka::Kafka;
@@ -42,8 +42,6 @@ use unread::Unread;
 use wanted::Wanted;
 use webhook::Webhook;
 
-/// How long a webhook may take for its answer.
-const ANSWER_WAIT: Duration = Duration::from_secs(10);
 /// The error message for a hook's URL that is malformed or has an unsupported scheme.
 const EXPECTED: &str =
     "the address must begin with https://, http://, nats://, nats+tls://, kafka:// or kafka+tls://";
@@ -83,7 +81,6 @@ impl Hooks {
     /// # Errors
     /// `invalid` with the reason.
     pub fn prepare(&self, url: &str, kinds: Vec<String>, groups: &[String]) -> Result<Hook, Fault> {
-        let invalid = |why: String| Fault::new(Code::Invalid, why);
         if url.len() > limits::HOOK_URL_MAX {
             let most = limits::HOOK_URL_MAX;
             return Err(invalid(format!("the URL has more than {most} bytes")));
@@ -103,7 +100,7 @@ impl Hooks {
             })?;
             Ok(group.to_bytes())
         });
-        server::check_login(&url.parse().map_err(|_| invalid(EXPECTED.to_owned()))?)?;
+        server::check_login(&url.parse().map_err(|_| invalid(EXPECTED))?)?;
         let mut random = [0; 32];
         self.cluster_port.random(&mut random);
         let hook = Hook {
@@ -199,30 +196,16 @@ impl Hooks {
     }
 
     fn target(&self, hook: &Hook) -> Result<Arc<dyn Target>, Fault> {
-        let invalid = |why: &dyn std::fmt::Display| Fault::new(Code::Invalid, why.to_string());
-        let url: Url = hook.url.parse().map_err(|_| invalid(&EXPECTED))?;
+        let url: Url = hook.url.parse().map_err(|_| invalid(EXPECTED))?;
+        let server = |default_port| Server::parse(&url, default_port, &self.networks);
         match url.scheme() {
-            "nats" | "nats+tls" => {
-                let server = Server::parse(&url, nats::PORT, &self.networks)?;
-                return Ok(Arc::new(Nats::new(hook.id, server)));
+            "nats" | "nats+tls" => Ok(Arc::new(Nats::new(hook.id, server(nats::PORT)?))),
+            "kafka" | "kafka+tls" => Ok(Arc::new(Kafka::new(server(kafka::PORT)?))),
+            "https" | "http" => {
+                let (port, caller) = (Arc::clone(&self.cluster_port), self.caller.clone());
+                Ok(Arc::new(Webhook::new(port, caller, hook)?))
             }
-            "kafka" | "kafka+tls" => {
-                let server = Server::parse(&url, kafka::PORT, &self.networks)?;
-                return Ok(Arc::new(Kafka::new(server)));
-            }
-            "https" | "http" => {}
-            _ => return Err(invalid(&EXPECTED)),
+            _ => Err(invalid(EXPECTED)),
         }
-        let url = self.caller.check(&hook.url).map_err(|why| invalid(&why))?;
-        let key = SigningKey::parse(&hook.secret).map_err(|why| invalid(&why))?;
-        let cluster_port = Arc::clone(&self.cluster_port);
-        let caller = self.caller.clone();
-        Ok(Arc::new(Webhook::new(
-            cluster_port,
-            caller,
-            hook.id,
-            url,
-            key,
-        )))
     }
 }

@@ -44,6 +44,7 @@ fn may_be_imported(header: Option<&EntryHeader>, group: &GroupValue) -> bool {
     header.map_or(group.imported_messages > 0, |header| header.said_ms > 0)
 }
 
+/// Wraps `data` in a CloudEvent of this kind, and names the kind in `data` too.
 fn event(id: String, kind: &str, mut data: Value) -> Outgoing {
     data["kind"] = kind.into();
     let json = wrap(&id, kind, data);

@@ -9,7 +9,7 @@ use folkmoot_wire::{Code, Fault};
 use percent_encoding::percent_decode_str;
 use tokio::time::timeout;
 
-/// How long a server may take to accept a connection, and to store events.
+/// How long a webhook or a broker may take to accept a connection, and to take events.
 pub(crate) const ANSWER_WAIT: Duration = Duration::from_secs(10);
 
 /// The credentials before the host in a server's URL.
@@ -58,7 +58,6 @@ pub(crate) struct Server {
 impl Server {
     /// Reads `nats://HOST/SUBJECT` or `kafka://HOST/TOPIC`.
     pub(crate) fn parse(url: &Url, default_port: u16, networks: &Networks) -> Result<Self, Fault> {
-        let invalid = |why: &dyn Display| Fault::new(Code::Invalid, why.to_string());
         let name = url.path().trim_start_matches('/');
         let is_part = |part: &str| {
             let is_in_name = |c: char| c.is_ascii_alphanumeric() || matches!(c, '_' | '-');
@@ -67,13 +66,11 @@ impl Server {
         let host = url.host_str().unwrap_or_default();
         if host.is_empty() || !name.split('.').all(is_part) {
             return Err(invalid(
-                &"the address must be nats://HOST/SUBJECT or kafka://HOST/TOPIC. The name can have letters, digits, `.`, `_` and `-`",
+                "the address must be nats://HOST/SUBJECT or kafka://HOST/TOPIC. The name can have letters, digits, `.`, `_` and `-`",
             ));
         }
         let port = url.port().unwrap_or(default_port);
-        networks
-            .check_host(host, port)
-            .map_err(|why| invalid(&why))?;
+        networks.check_host(host, port).map_err(invalid)?;
         let decode = |text| percent_decode_str(text).decode_utf8_lossy().into_owned();
         let login = match (url.username(), url.password()) {
             ("", None) => None,
@@ -81,7 +78,7 @@ impl Server {
             (user, Some(password)) => Some(Login::Password(decode(user), decode(password))),
         };
         let mechanism = Mechanism::of(url).ok_or_else(|| {
-            invalid(&"`mechanism` must be `plain`, `scram-sha-256` or `scram-sha-512`")
+            invalid("`mechanism` must be `plain`, `scram-sha-256` or `scram-sha-512`")
         })?;
         Ok(Self {
             address: format!("{host}:{port}"),
@@ -107,9 +104,13 @@ pub(crate) fn check_login(url: &Url) -> Result<(), Fault> {
     let has_token = !url.username().is_empty() && url.password().is_none();
     if has_token && matches!(url.scheme(), "kafka" | "kafka+tls") {
         let detail = "Kafka accepts no token: put USER:PASSWORD@ before the host";
-        return Err(Fault::new(Code::Invalid, detail));
+        return Err(invalid(detail));
     }
     Ok(())
+}
+
+pub(crate) fn invalid(why: impl Display) -> Fault {
+    Fault::new(Code::Invalid, why.to_string())
 }
 
 pub(crate) fn unavailable(why: impl Display) -> Fault {

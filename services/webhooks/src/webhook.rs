@@ -8,11 +8,12 @@ use folkmoot_outgoing::reqwest::{StatusCode, Url};
 use folkmoot_outgoing::{Caller, SigningKey};
 use folkmoot_ports::ClusterPort;
 use folkmoot_ports::events::ConsumerId;
-use folkmoot_wire::proto::{ChangeHook, meta_command};
-use folkmoot_wire::{Code, Fault, GroupId};
+use folkmoot_wire::proto::{ChangeHook, Hook, meta_command};
+use folkmoot_wire::{Fault, GroupId};
 use serde_json::Value;
 use tokio::sync::Semaphore;
 
+use crate::server::{invalid, unavailable};
 use crate::target::Target;
 
 /// Maximum number of concurrent requests from one node to one webhook.
@@ -32,21 +33,20 @@ pub(crate) struct Webhook {
 }
 
 impl Webhook {
+    /// Fails with `invalid` if this node may not call the hook's URL, or its secret is malformed.
     pub(crate) fn new(
-        cluster_port: Arc<dyn ClusterPort>,
+        port: Arc<dyn ClusterPort>,
         caller: Caller,
-        hook: ConsumerId,
-        url: Url,
-        key: SigningKey,
-    ) -> Self {
-        Self {
-            cluster_port,
+        hook: &Hook,
+    ) -> Result<Self, Fault> {
+        Ok(Self {
+            url: caller.check(&hook.url).map_err(invalid)?,
+            key: SigningKey::parse(&hook.secret).map_err(invalid)?,
+            cluster_port: port,
             caller,
-            hook,
-            url,
-            key,
+            hook: hook.id,
             places: Semaphore::new(AT_ONCE),
-        }
+        })
     }
 
     /// Switches the hook off in the meta shard, after its receiver has answered with 410 Gone.
@@ -78,8 +78,7 @@ impl Target for Webhook {
         let body = event.to_string();
         let answer = self.caller.signed(&self.url, &self.key, id, body).await;
         drop(place);
-        let unavailable = |why: String| Fault::new(Code::Unavailable, why);
-        let answer = answer.map_err(|why| unavailable(why.to_string()))?;
+        let answer = answer.map_err(unavailable)?;
         let status = answer.status();
         if status.is_success() {
             return Ok(());

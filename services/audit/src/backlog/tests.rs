@@ -14,7 +14,7 @@ fn entries_survive_a_restart_in_their_order_and_a_damaged_one_blocks_nothing() {
     for number in 1..=10 {
         backlog.push(&entry(number)).unwrap();
     }
-    backlog.remove(1);
+    backlog.remove(&[1]);
     fs::write(data.path().join("audit/2"), "{").unwrap();
     let backlog = Backlog::open(data.path());
     backlog.push(&entry(11)).unwrap();

@@ -15,7 +15,7 @@ use folkmoot_wire::limits::retention::KEEP_MS;
 use folkmoot_wire::proto::command::Op;
 use folkmoot_wire::proto::{
     Append, BanBody, CaseDecision as Decision, CaseId, CaseVerdict, DecideCase, Freeze, Kind,
-    MemberAuthority, MemberStatus, MuteBody, RecallAll, SealedEntry, outcome, row,
+    MemberAuthority, MemberStatus, MemberValue, MuteBody, RecallAll, SealedEntry, outcome,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::text::check_length;
@@ -27,7 +27,7 @@ use tokio::time::timeout;
 use super::found::{Case, Current, Subject};
 use super::moderator::Moderator;
 use super::queue::{self, Places};
-use super::{profile, removals};
+use super::removals;
 
 /// Timeout for closing an author's other cases when a sweep, the removal of all their messages,
 /// begins.
@@ -331,19 +331,19 @@ async fn note(
 }
 
 /// Carries out a moderator's decisions in one case.
-struct Measures<'a> {
-    media: Option<&'a dyn MediaService>,
-    lookup: &'a GroupLookup<'a>,
+pub(super) struct Measures<'a> {
+    pub media: Option<&'a dyn MediaService>,
+    pub lookup: &'a GroupLookup<'a>,
     moderator: &'a Moderator,
-    case: &'a Case,
+    pub case: &'a Case,
 }
 
 impl Measures<'_> {
-    fn port(&self) -> &dyn ClusterPort {
+    pub fn port(&self) -> &dyn ClusterPort {
         &*self.lookup.cluster.cluster_port
     }
 
-    fn author(&self) -> Result<UserId, Fault> {
+    pub fn author(&self) -> Result<UserId, Fault> {
         self.case
             .author()
             .ok_or_else(|| Fault::new(Code::Invalid, "no person has written this"))
@@ -370,47 +370,30 @@ impl Measures<'_> {
             Decision::RemoveAll => {
                 erasure::begin_sweep(self.port(), self.author()?, since_ms).await?;
                 if verdict.disables {
-                    let cleared = Box::pin(profile::clear_picture_and_status(
-                        self.media,
-                        self.lookup,
-                        self.case,
-                        self.author()?,
-                    ));
+                    let cleared = Box::pin(self.clear_picture_and_status());
                     let detail = "the author is disabled and the sweep has begun, but picture or status may still be there: decide it again";
                     cleared
                         .await
                         .map_err(|fault| Fault::new(fault.code, detail))?;
                 }
             }
-            Decision::Remove if seq == 0 => {
-                Box::pin(profile::clear(
-                    self.media,
-                    self.lookup,
-                    self.case,
-                    self.author()?,
-                ))
-                .await?;
-            }
+            Decision::Remove if seq == 0 => Box::pin(self.clear_profile()).await?,
             Decision::Remove | Decision::Disable => {}
             Decision::Freeze => self.set_frozen(true).await?,
             Decision::Dissolve => removals::take_down(self.lookup, group).await?,
             Decision::Lift => return self.lift().await,
             Decision::Dismiss | Decision::Acted | Decision::Unspecified => return Ok(()),
         }
-        match seq {
-            0 => Ok(()),
-            _ => self
-                .remove_message()
-                .await
-                .map_err(|fault| match verdict.decision() {
-                    Decision::Remove => fault,
-                    _ => {
-                        let detail = format!(
-                            "the measure is in force, but the message is still there ({fault})"
-                        );
-                        Fault::new(fault.code, detail)
-                    }
-                }),
+        if seq == 0 {
+            return Ok(());
+        }
+        match self.remove_message().await {
+            Err(fault) if verdict.decision() != Decision::Remove => {
+                let detail =
+                    format!("the measure is in force, but the message is still there ({fault})");
+                Err(Fault::new(fault.code, detail))
+            }
+            removed => removed,
         }
     }
 
@@ -434,17 +417,9 @@ impl Measures<'_> {
         let head = self.port().confirmed_head(group);
         self.lookup.in_group(group, head).await?;
         let read = self.port().row_at_home(group, key);
-        Ok(
-            match self
-                .lookup
-                .in_group(group, read)
-                .await?
-                .and_then(|found| found.value)
-            {
-                Some(row::Value::Member(member)) => member.authority.unwrap_or_default(),
-                _ => MemberAuthority::default(),
-            },
-        )
+        let found = self.lookup.in_group(group, read).await?;
+        let member: Option<MemberValue> = found.and_then(|row| row.content());
+        Ok(member.unwrap_or_default().authority.unwrap_or_default())
     }
 
     /// Returns the time at which a new mute or ban ends; 0 means never. It never shortens the

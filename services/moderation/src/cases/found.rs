@@ -111,10 +111,8 @@ impl Case {
             }
         }
         let case = Self { subject, parts };
-        match !case.parts.is_empty() && case.is_for(moderator) {
-            true => Ok(case),
-            false => Err(missing),
-        }
+        let is_visible = !case.parts.is_empty() && case.is_for(moderator);
+        is_visible.then_some(case).ok_or(missing)
     }
 
     /// Whether the moderator may see this case.
@@ -123,15 +121,7 @@ impl Case {
     }
 
     pub async fn current(&self, lookup: &GroupLookup<'_>) -> Current {
-        let author = async {
-            match lookup
-                .row(self.author()?.self_group(), RowKey::Person)
-                .await
-            {
-                Ok(Some(row::Value::Person(person))) => Some(person),
-                _ => None,
-            }
-        };
+        let author = async { person(lookup, self.author()?).await };
         let Subject { group, seq } = self.subject;
         let port: &dyn ClusterPort = &*lookup.cluster.cluster_port;
         // Check that the replica has reached the message. Otherwise the message would look deleted,
@@ -249,14 +239,14 @@ pub async fn of_author(lookup: &GroupLookup<'_>, author: UserId) -> Vec<Case> {
 pub async fn names(lookup: &GroupLookup<'_>, people: BTreeSet<UserId>) -> BTreeMap<UserId, String> {
     let mut reads = Vec::new();
     for user in people {
-        reads.push(async move {
-            match lookup.row(user.self_group(), RowKey::Person).await {
-                Ok(Some(row::Value::Person(person))) if !person.name.is_empty() => {
-                    Some((user, person.name))
-                }
-                _ => None,
-            }
-        });
+        reads.push(async move { Some((user, person(lookup, user).await?.name)) });
     }
-    join_all(reads).await.into_iter().flatten().collect()
+    let names = join_all(reads).await.into_iter().flatten();
+    names.filter(|(_, name)| !name.is_empty()).collect()
+}
+
+/// Reads a user's profile; `None` if it is missing, or the user's home does not answer.
+async fn person(lookup: &GroupLookup<'_>, user: UserId) -> Option<PersonValue> {
+    let row = lookup.row(user.self_group(), RowKey::Person).await;
+    row.ok()??.content()
 }
