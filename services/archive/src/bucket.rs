@@ -44,7 +44,7 @@ pub struct Bucket {
     pub(super) comparison_wanted: Notify,
     /// Whether a check has warned that this may be the wrong bucket. It is never reset, because
     /// switching to another bucket needs a restart.
-    was_doubted: AtomicBool,
+    has_warned: AtomicBool,
 }
 
 impl Bucket {
@@ -57,7 +57,7 @@ impl Bucket {
             marker: OnceLock::new(),
             lost: Mutex::default(),
             comparison_wanted: Notify::new(),
-            was_doubted: AtomicBool::new(false),
+            has_warned: AtomicBool::new(false),
         }
     }
 
@@ -134,14 +134,14 @@ impl Bucket {
 
     /// Whether an operator may accept the loss of the objects that this bucket lacks. A wrong
     /// bucket looks like an emptied one, so if the marker is missing, a check must first have
-    /// [warned of that](Self::note_doubt).
+    /// [warned of that](Self::note_warning).
     pub(super) async fn may_give_up(&self, marker: u64) -> Result<bool, Fault> {
-        Ok(self.has_marker(marker).await? || self.was_doubted.load(Ordering::Relaxed))
+        Ok(self.has_marker(marker).await? || self.has_warned.load(Ordering::Relaxed))
     }
 
     /// Records that a check has warned the operator that this may be the wrong bucket.
-    pub(super) fn note_doubt(&self) {
-        self.was_doubted.store(true, Ordering::Relaxed);
+    pub(super) fn note_warning(&self) {
+        self.has_warned.store(true, Ordering::Relaxed);
     }
 
     /// Lists the parts that have an object in the bucket.

@@ -25,7 +25,7 @@ use super::same_bucket::{self, no_bucket};
 use super::usage::part_of;
 use super::watch;
 
-/// Objects that a check loads at the same time.
+/// Maximum number of objects that a check loads concurrently.
 const AT_ONCE: usize = 8;
 /// How long an export waits to learn whether an object is lost.
 const WAIT: Duration = Duration::from_secs(30);
@@ -80,7 +80,7 @@ pub async fn check(
     watch::compare_everywhere(cluster).await;
     if !gives_up && (missing.objects > 0 || lacks_marker) {
         if lacks_marker {
-            bucket.note_doubt();
+            bucket.note_warning();
         }
         let what = match missing.objects {
             0 => "the marker of the archive, and so takes no new objects".to_owned(),

@@ -27,7 +27,7 @@ use crate::same_bucket::living_voters;
 /// wrong marks.
 const FILE: &str = "archive-collected.json";
 /// Interval between checks for slices that are due, which also retry the failed ones.
-const LOOK_EVERY: Duration = Duration::from_mins(30);
+const POLL_EVERY: Duration = Duration::from_mins(30);
 
 /// The slices that this node has finished in one week. `week` counts the weeks since 1970.
 #[derive(Default, Serialize, Deserialize)]
@@ -65,7 +65,7 @@ impl Progress {
 pub async fn run(cluster: Arc<Cluster>, bucket: Arc<Bucket>, folder: Folder) {
     loop {
         renew_claim(&cluster, &bucket).await;
-        sleep(LOOK_EVERY).await;
+        sleep(POLL_EVERY).await;
         if let Err(error) = collect_due(&cluster, &bucket, &folder).await {
             tracing::warn!("unused objects stay in the archive until the next attempt: {error:#}");
         }

@@ -22,7 +22,7 @@ use super::usage::Usage;
 /// The topic of a request that makes a node compare its rows with the bucket now.
 const TOPIC: &str = "archive compare";
 /// Interval between checks whether the shards that this node leads have changed.
-const LOOK_EVERY: Duration = Duration::from_secs(60);
+const POLL_EVERY: Duration = Duration::from_secs(60);
 /// Interval between comparisons. After one that has failed or found a loss, `RETRY` applies
 /// instead.
 const COMPARE_EVERY: Duration = Duration::from_mins(60);
@@ -47,7 +47,7 @@ pub async fn run(cluster: &Cluster, bucket: &Bucket) {
     let (mut compared, mut due) = (Vec::new(), Instant::now());
     loop {
         let is_asked = tokio::select! {
-            () = sleep_until(cluster.view.next_beat(LOOK_EVERY)) => false,
+            () = sleep_until(cluster.view.next_beat(POLL_EVERY)) => false,
             () = bucket.comparison_wanted.notified() => true,
         };
         let shards = led_shards(cluster);

@@ -30,7 +30,7 @@ pub(super) struct Backlog {
     /// The number of the last file. Its lock lets one thread write at a time.
     last: Mutex<u64>,
     /// Whether the record accepted the last entries that were sent to it.
-    is_moving: watch::Sender<bool>,
+    is_draining: watch::Sender<bool>,
 }
 
 impl Backlog {
@@ -46,7 +46,7 @@ impl Backlog {
             folder,
             last: Mutex::new(numbers.last().copied().unwrap_or_default()),
             numbers: Mutex::new(numbers),
-            is_moving: watch::Sender::new(false),
+            is_draining: watch::Sender::new(false),
         }
     }
 
@@ -74,18 +74,18 @@ impl Backlog {
         Ok(())
     }
 
-    /// Records that a commit has failed, so that [`Self::let_drain`] stops waiting.
+    /// Records that a commit has failed, so that [`Self::wait_for_drain`] stops waiting.
     pub(super) fn stall(&self) {
-        self.is_moving.send_replace(false);
+        self.is_draining.send_replace(false);
     }
 
     /// Waits until the backlog is empty or stalls. If new entries joined a draining backlog instead
     /// of waiting, it would never empty under steady load.
-    pub(super) async fn let_drain(&self) {
-        let mut is_moving = self.is_moving.subscribe();
-        let has_ended = |is_moving: &bool| !is_moving || self.count() == 0;
+    pub(super) async fn wait_for_drain(&self) {
+        let mut is_draining = self.is_draining.subscribe();
+        let has_ended = |is_draining: &bool| !is_draining || self.count() == 0;
         // This fails only without the sender, which `self` has.
-        let _ = is_moving.wait_for(has_ended).await;
+        let _ = is_draining.wait_for(has_ended).await;
     }
 
     /// Commits the oldest entries concurrently, and removes those that the record has accepted.
@@ -111,7 +111,7 @@ impl Backlog {
         }
         let backlog = Arc::clone(self);
         let _ = spawn_blocking(move || backlog.remove(&taken)).await;
-        self.is_moving.send_replace(outcome.is_ok());
+        self.is_draining.send_replace(outcome.is_ok());
         outcome
     }
 

@@ -98,7 +98,7 @@ impl AuditLog {
     /// # Errors
     /// `unavailable` when neither the record nor the disk takes it.
     pub async fn record(&self, entry: Entry) -> Result<(), Fault> {
-        self.write(self.identified(entry)).await
+        self.write(self.stamped(entry)).await
     }
 
     /// Commits an entry to the record of a region, and returns its seq. Unlike `record`, it neither
@@ -109,7 +109,7 @@ impl AuditLog {
         let named = regions.find(|known| known.id == u32::from(region.0));
         let entry = Entry {
             region: named.ok_or(Code::UnknownRegion)?.name.clone(),
-            ..self.identified(entry)
+            ..self.stamped(entry)
         };
         match self
             .append(GroupId::audit_log(region), &entry)
@@ -144,7 +144,7 @@ impl AuditLog {
     pub async fn begin(&self, entry: Entry) -> Result<Entry, Fault> {
         let entry = Entry {
             result: Outcome::Unknown,
-            ..self.identified(entry)
+            ..self.stamped(entry)
         };
         match self.write(entry.clone()).await {
             // Commands on the node's machine proceed anyway, so that a node with a full disk can be
@@ -260,7 +260,7 @@ impl AuditLog {
     }
 
     /// Gives the entry a random id, the current time, and this node's region and number.
-    fn identified(&self, entry: Entry) -> Entry {
+    fn stamped(&self, entry: Entry) -> Entry {
         let mut id = [0; 8];
         self.cluster_port.random(&mut id);
         Entry {
@@ -277,7 +277,7 @@ impl AuditLog {
     async fn write(&self, entry: Entry) -> Result<(), Fault> {
         let entry = cleaned(entry, self.is_public);
         // An entry must not overtake those that wait.
-        let _ = timeout(DRAIN_WAIT, self.backlog.let_drain()).await;
+        let _ = timeout(DRAIN_WAIT, self.backlog.wait_for_drain()).await;
         if self.waiting() == 0 {
             let committed = timeout(COMMIT_WAIT, self.commit(&entry)).await;
             let Err(fault) = committed.unwrap_or_else(|_| Err(Code::Deadline.into())) else {

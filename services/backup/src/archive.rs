@@ -164,7 +164,7 @@ impl PartCopy {
     }
 }
 
-/// All that a backup has of the archive.
+/// A listing of the archived objects and bucket markers in a backup.
 #[derive(Default)]
 pub struct Copies {
     pub parts: BTreeMap<PartName, PartCopy>,

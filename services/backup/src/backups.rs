@@ -54,8 +54,8 @@ pub const TRY_OUT: &str = "backup_try_out";
 const ROUND_EVERY: Duration = Duration::from_secs(60);
 const RETRY: Duration = Duration::from_secs(10);
 /// Interval between checks for shards that cannot wait for the next round.
-const LOOK_EVERY: Duration = Duration::from_secs(2);
-/// Logs that a node saves at the same time.
+const POLL_EVERY: Duration = Duration::from_secs(2);
+/// Maximum number of shard logs that a node saves concurrently.
 const LOGS_AT_ONCE: usize = 16;
 /// How long the notes about deleted files are kept while the backup is turned off. If the same
 /// backup is resumed later than that, it keeps these files and reports them as lost.
@@ -333,7 +333,7 @@ impl Backups {
 
     /// Saves the remaining log entries of the shards that this node has stopped leading. A failure
     /// is only logged: the next leader has the entries, or saves a state.
-    async fn save_rests(&self, settings: &Settings, ended: &[Arc<ShardWriter>]) {
+    async fn save_log_tails(&self, settings: &Settings, ended: &[Arc<ShardWriter>]) {
         let saved = async {
             let (repository, journal) = (
                 self.open_for_data(settings).await?,
@@ -341,7 +341,7 @@ impl Backups {
             );
             for writer in ended {
                 writer
-                    .save_rest(&repository, journal, self.now_ms())
+                    .save_log_tail(&repository, journal, self.now_ms())
                     .await?;
             }
             anyhow::Ok(())
@@ -360,7 +360,7 @@ impl Backups {
             let requests = *incoming.borrow_and_update();
             let (has_new, ended) = self.update_writers(series);
             if !ended.is_empty() {
-                self.save_rests(settings, &ended).await;
+                self.save_log_tails(settings, &ended).await;
             }
             let is_urgent = {
                 let placement = self.node.cluster.view.placement();
@@ -387,7 +387,7 @@ impl Backups {
                 });
             }
             tokio::select! {
-                () = sleep_until(self.node.cluster.view.next_beat(LOOK_EVERY)) => {}
+                () = sleep_until(self.node.cluster.view.next_beat(POLL_EVERY)) => {}
                 _ = incoming.changed() => {}
             }
         }
@@ -494,7 +494,7 @@ impl Backups {
             match files::save(repository, media.objects(), &others, folder, self.now_ms()).await {
                 // Keep the folder waiting: the other node that should save a new file may die
                 // first.
-                Ok(0) if others.has_left_work() && owner != folder => {}
+                Ok(0) if others.has_delegated() && owner != folder => {}
                 Ok(0) => continue,
                 Ok(count) => {
                     lost += count;

@@ -14,11 +14,11 @@ use crate::repository::Repository;
 /// A week of the backup is deleted this long after its beginning, which is 28 days after its end.
 pub const KEPT_MS: u64 = WEEK_MS + 28 * DAY_MS;
 
-/// Objects that are deleted at the same time.
+/// Maximum number of objects that are deleted concurrently.
 const DELETED_AT_ONCE: usize = 32;
 /// After this many failures in a row, the cleanup gives up, because the repository is the likely
 /// cause.
-const FAILURES_MAX: usize = 100;
+const FAILURES_IN_A_ROW: usize = 100;
 
 /// Records in the current week that a shard was given up with its region. Without this, the backup
 /// would wait for that shard forever: it would offer no later time to restore, and keep all old
@@ -87,7 +87,7 @@ async fn delete_all(storage: &Storage, names: Vec<String>) -> anyhow::Result<()>
     });
     let mut deletions = deletions.buffer_unordered(DELETED_AT_ONCE).boxed();
     let (mut result, mut failures) = (Ok(()), 0);
-    while failures < FAILURES_MAX
+    while failures < FAILURES_IN_A_ROW
         && let Some(deleted) = deletions.next().await
     {
         failures = if deleted.is_ok() { 0 } else { failures + 1 };

@@ -19,7 +19,7 @@ const RENEW_EVERY: Duration = Duration::from_secs(60);
 /// Delay before a failed renewal is retried.
 const RETRY: Duration = Duration::from_secs(5);
 /// Interval between checks whether a restored cluster has gone live.
-const LOOK_EVERY: Duration = Duration::from_secs(2);
+const POLL_EVERY: Duration = Duration::from_secs(2);
 /// How long a copy still counts as running after its last renewal. It is long because a stopped
 /// cluster may be the real one, and only be down for a while.
 const SILENCE: Duration = Duration::from_millis(DAY_MS);
@@ -89,7 +89,7 @@ impl CopyWatch {
                     }
                     due = Instant::now() + pause;
                 }
-                sleep_until(cluster.view.next_beat(LOOK_EVERY)).await;
+                sleep_until(cluster.view.next_beat(POLL_EVERY)).await;
             }
         };
         AbortOnDropHandle::new(tokio::spawn(watch))

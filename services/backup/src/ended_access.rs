@@ -72,7 +72,7 @@ impl PendingChanges {
     }
 }
 
-/// What a restore tells the operator.
+/// The report on the revocations that a restore has repeated.
 #[derive(Debug, Default)]
 pub struct EndedAccess {
     /// Describes the access that stays ended despite the restore: one sentence for each person,
@@ -83,7 +83,7 @@ pub struct EndedAccess {
     pub problems: Vec<String>,
 }
 
-/// The last that the backup knows about the access of a person.
+/// The latest changes to a person's access. Times are in milliseconds since 1970.
 #[derive(Debug, Default, Clone, Copy)]
 struct Access {
     /// When the person was last disabled or enabled, and whether they were disabled.
@@ -382,7 +382,7 @@ pub(crate) async fn keep(
         let line = holder.and_then(|holder| credential.describe_end(&holder));
         ended.kept.extend(line);
         sessions += usize::from(matches!(credential, Credential::Session(_)));
-        pending.add_command(group, credential.ending());
+        pending.add_command(group, credential.revocation());
     }
     if sessions > 0 {
         ended

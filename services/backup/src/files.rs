@@ -59,7 +59,7 @@ impl OtherNodes for NoOtherNodes {
     }
 }
 
-/// What the backup has of one object.
+/// The backup's copy of one uploaded object: its parts and its markers.
 #[derive(Default)]
 pub(crate) struct FileCopy {
     /// The names of the parts, by their numbers.
@@ -175,7 +175,7 @@ pub async fn save(
             }
         }
     }
-    leave_to_others(media, others, folder, &mut copies).await?;
+    omit_replicated(media, others, folder, &mut copies).await?;
     let lost = lost_files(media, folder, &originals, &copies).await?;
     for (original, copy) in copies {
         let is_lost = safeguard!(
@@ -196,7 +196,7 @@ pub async fn save(
 
 /// Removes from `gone` the copies of files that this node has not deleted, and that other nodes
 /// still keep.
-async fn leave_to_others(
+async fn omit_replicated(
     media: &Objects,
     others: &impl OtherNodes,
     folder: &str,

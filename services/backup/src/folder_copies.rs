@@ -124,7 +124,7 @@ impl Runs {
     }
 
     /// Looks for copies, and changes nothing.
-    pub(crate) async fn look(&self, place: &Place<'_>) -> Result<Copies, ObjectError> {
+    pub(crate) async fn detect(&self, place: &Place<'_>) -> Result<Copies, ObjectError> {
         let (mut others, _) = self.list(place).await?;
         others.retain(|object| object.name != self.name(&place.folder, self.id));
         Ok(self.copies_in(&others, place.now_ms, place.silence))

@@ -13,7 +13,7 @@ use crate::location::{Location, Storage};
 use crate::names::{KITS, label_of};
 use crate::repository::{Reader, Repository};
 
-/// What a new machine needs to become the founder.
+/// The recovery kit: the identity, keys and configuration for a restored cluster's first node.
 #[derive(Clone, Serialize, Deserialize)]
 pub struct Kit {
     /// The content of `identity.json` on the node that has written the kit.

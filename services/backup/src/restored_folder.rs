@@ -51,7 +51,7 @@ pub const WAITING_FILES: &str = "waiting-files";
 /// folder.
 pub const COPY_ARCHIVE_CONFIG_FILE: &str = "archive.toml";
 /// A folder that file systems create at their root, which a restore ignores.
-const OF_THE_DISK: &str = "lost+found";
+const LOST_AND_FOUND: &str = "lost+found";
 
 /// Whether `restore --beside` has made this folder.
 pub fn is_copy(data: &Path) -> bool {
@@ -82,7 +82,7 @@ pub fn check_empty(folder: &Folder) -> anyhow::Result<()> {
     };
     let is_interrupted = path.join(RESTORING).exists() && !folder.exists()?;
     let mut names = files.flatten().map(|file| file.file_name());
-    if let Some(name) = names.find(|name| name != OF_THE_DISK && !is_interrupted) {
+    if let Some(name) = names.find(|name| name != LOST_AND_FOUND && !is_interrupted) {
         bail!(
             "{} is not empty: it has {}. A restore changes no existing data: move all that is in it aside, or choose another folder with --data",
             path.display(),
@@ -101,7 +101,7 @@ pub fn begin(folder: &Folder) -> anyhow::Result<u64> {
     created.with_context(|| format!("cannot create {}", path.display()))?;
     for file in fs::read_dir(path)? {
         let file = file?;
-        if file.file_name() == OF_THE_DISK || file.file_name() == RESTORING {
+        if file.file_name() == LOST_AND_FOUND || file.file_name() == RESTORING {
             continue;
         }
         match file.file_type()?.is_dir() {

@@ -61,7 +61,7 @@ impl Settings {
             });
             match change(cluster, replace).await {
                 Err(fault) if fault.code == Code::Conflict && retries.next().is_some() => {
-                    wait_for_copy(cluster, read_version + 1).await;
+                    wait_for_replica(cluster, read_version + 1).await;
                 }
                 changed => return changed,
             }
@@ -88,12 +88,12 @@ pub async fn set(cluster: &Cluster, key: &str, value: String) -> Result<(), Faul
 async fn change(cluster: &Cluster, op: Op) -> Result<(), Fault> {
     let outcome = cluster.cluster_port.change_cluster(op).await?;
     // The change is committed, even if the wait for this node's replica times out.
-    wait_for_copy(cluster, outcome.version).await;
+    wait_for_replica(cluster, outcome.version).await;
     Ok(())
 }
 
 /// Waits until this node's replica of the meta state has `version`, or until a timeout.
-async fn wait_for_copy(cluster: &Cluster, version: u64) {
+async fn wait_for_replica(cluster: &Cluster, version: u64) {
     let arrived = cluster.view.wait_for_version(version);
     let _ = tokio::time::timeout(questions::WAIT, arrived).await;
 }

@@ -216,7 +216,7 @@ impl ShardWriter {
     ///
     /// # Errors
     /// When the journal or the repository fails.
-    pub async fn save_rest(
+    pub async fn save_log_tail(
         &self,
         repository: &Repository,
         journal: &Arc<dyn Store>,
@@ -469,7 +469,7 @@ async fn save_pages(
             saved.insert(label.to_owned(), object.name.clone());
         }
     }
-    let (mut names, mut travelling) = (Vec::new(), FuturesOrdered::new());
+    let (mut names, mut uploads) = (Vec::new(), FuturesOrdered::new());
     loop {
         let (key, folder) = (Arc::clone(&repository.key), folder.clone());
         let reading = spawn_blocking(move || {
@@ -481,17 +481,17 @@ async fn save_pages(
         pages = rest;
         let Some((label, page)) = next? else { break };
         let name = saved.get(&label).cloned();
-        travelling.push_back(async move {
+        uploads.push_back(async move {
             match name {
                 Some(name) => Ok(name),
                 None => repository.put_sealed(&label, page).await,
             }
         });
-        if travelling.len() >= PAGES_AT_ONCE {
-            names.extend(travelling.try_next().await?);
+        if uploads.len() >= PAGES_AT_ONCE {
+            names.extend(uploads.try_next().await?);
         }
     }
-    while let Some(name) = travelling.try_next().await? {
+    while let Some(name) = uploads.try_next().await? {
         names.push(name);
     }
     Ok(names)

@@ -18,7 +18,7 @@ use super::plan::{self, Decision, Plan};
 use crate::options::Options;
 
 /// Maximum interval between two checks of whether the renewal is due.
-const LOOK_EVERY: Duration = Duration::from_secs(3600);
+const POLL_EVERY: Duration = Duration::from_secs(3600);
 /// Timeout for an order, including the wait for other nodes.
 const ORDER_WAIT: Duration = Duration::from_secs(1800);
 /// Interval for asking the authority when to renew, unless it names another interval.
@@ -83,7 +83,7 @@ impl Acme {
         let (mut suggested, mut ask_at) = (None, Duration::ZERO);
         let mut failures = 0;
         loop {
-            let kept = AcmeCertificate::kept(&self.folder, &plan.names[0], now());
+            let kept = AcmeCertificate::load(&self.folder, &plan.names[0], now());
             let mut renewal = Duration::ZERO;
             if let Some(kept) = kept.as_ref().filter(|kept| kept.is_from(plan)) {
                 if now() >= ask_at {
@@ -95,7 +95,7 @@ impl Acme {
                 if now() < renewal && kept.missing(&plan.names).is_empty() {
                     (*self.problem.lock(), failures) = (None, 0);
                     let left = renewal.saturating_sub(now());
-                    sleep(left.min(LOOK_EVERY) + Duration::from_millis(1)).await;
+                    sleep(left.min(POLL_EVERY) + Duration::from_millis(1)).await;
                     continue;
                 }
             }
@@ -103,7 +103,7 @@ impl Acme {
             let ordering = Box::pin(self.order(cluster, plan, kept.as_ref(), is_due, now));
             let result = timeout(ORDER_WAIT, ordering).await;
             let result = result.unwrap_or_else(|late| Err(late.into()));
-            let held = AcmeCertificate::kept(&self.folder, &plan.names[0], now());
+            let held = AcmeCertificate::load(&self.folder, &plan.names[0], now());
             let fingerprint =
                 |acme_certificate: &AcmeCertificate| acme_certificate.certificate.fingerprint();
             if held.as_ref().map(fingerprint) != kept.as_ref().map(fingerprint) {
@@ -129,7 +129,7 @@ impl Acme {
         }
     }
 
-    /// Orders a certificate and serves it. `kept` is the stored certificate, and `is_due` says
+    /// Orders a certificate and serves it. `load` is the stored certificate, and `is_due` says
     /// whether its renewal is due. Fails if a name had to be left out, even if the node then has a
     /// new certificate for the other names.
     async fn order(
@@ -165,7 +165,7 @@ impl Acme {
                 return Err(error);
             };
             names.remove(index);
-            if kept.is_some_and(|kept| !kept.gives_way_to(&names, plan, is_due, now())) {
+            if kept.is_some_and(|kept| !kept.should_yield_to(&names, plan, is_due, now())) {
                 return Err(error);
             }
             left_out = left_out.or(Some(error));

@@ -30,7 +30,8 @@ const ACCOUNT_KEY: &str = "acme-account.key";
 /// Timeout for one request to the authority.
 const ANSWER_WAIT: Duration = Duration::from_secs(20);
 /// Minimum and maximum interval for asking the authority when to renew.
-const ASK_WAIT: (Duration, Duration) = (Duration::from_secs(3600), Duration::from_secs(24 * 3600));
+const ASK_INTERVALS: (Duration, Duration) =
+    (Duration::from_secs(3600), Duration::from_secs(24 * 3600));
 const NO_ACCOUNT: &str = "urn:ietf:params:acme:error:accountDoesNotExist";
 
 pub(super) struct Authority {
@@ -150,7 +151,7 @@ impl Authority {
                 let [start, end] = window.map(|time| time.unix_timestamp().try_into().unwrap_or(0));
                 let window = Duration::from_secs(start)..Duration::from_secs(end);
                 let time = plan::time_in(window, acme_certificate.certificate.fingerprint().0[0])?;
-                Some((time, wait.clamp(ASK_WAIT.0, ASK_WAIT.1)))
+                Some((time, wait.clamp(ASK_INTERVALS.0, ASK_INTERVALS.1)))
             }
             Err(error) => {
                 let why = format!("{error:#}");

@@ -66,13 +66,13 @@ pub fn current(
     let url_host = plan::url_host(options).map(|(host, _)| host);
     let url_host = url_host.as_deref();
     if let Some(acme_certificate) =
-        url_host.and_then(|host| AcmeCertificate::kept(folder, host, now))
+        url_host.and_then(|host| AcmeCertificate::load(folder, host, now))
     {
         return Ok(acme_certificate.certificate);
     }
     let fits_url = |held: &EdgeCertificate| url_host.is_none_or(|host| is_valid_for(held, host));
     if folder.path().join("edge.key").exists() {
-        match kept(folder).and_then(|held| Ok((held.ends()?, held))) {
+        match load(folder).and_then(|held| Ok((held.ends()?, held))) {
             Ok((ends, held)) if ends > now + RENEW && fits_url(&held) => return Ok(held),
             Ok(_) => {}
             Err(error) => {
@@ -87,11 +87,11 @@ pub fn current(
     let (chain, key) = self_signed(&[host, url_host.unwrap_or(host)], now)?;
     folder.write("edge.crt", chain.as_bytes())?;
     folder.write("edge.key", key.as_bytes())?;
-    kept(folder)
+    load(folder)
 }
 
 /// Reads the self-signed certificate from the data folder.
-fn kept(folder: &Folder) -> anyhow::Result<EdgeCertificate> {
+fn load(folder: &Folder) -> anyhow::Result<EdgeCertificate> {
     let key = Zeroizing::new(folder.read("edge.key")?);
     Ok(EdgeCertificate::from_pem(&folder.read("edge.crt")?, &key)?)
 }

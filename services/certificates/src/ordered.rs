@@ -33,7 +33,7 @@ pub(super) struct AcmeCertificate {
 
 impl AcmeCertificate {
     /// The certificate in the data folder, if it is for `host` and has not expired.
-    pub(super) fn kept(folder: &Folder, host: &str, now: Duration) -> Option<Self> {
+    pub(super) fn load(folder: &Folder, host: &str, now: Duration) -> Option<Self> {
         let text = Zeroizing::new(folder.read(FILE).ok()?);
         let acme_certificate = Self::parse(&text).ok()?;
         let is_for_host = acme_certificate.plan.names.first()? == host;
@@ -91,7 +91,7 @@ impl AcmeCertificate {
     /// Whether to replace this certificate by one that has only `names`, a subset of the plan's
     /// names. Always true in this certificate's last days. Before that, the new one must keep every
     /// planned name that this one has. It must also add a name, unless the renewal `is_due`.
-    pub(super) fn gives_way_to(
+    pub(super) fn should_yield_to(
         &self,
         names: &[String],
         plan: &Plan,

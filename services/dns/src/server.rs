@@ -26,7 +26,7 @@ const QUERIES: usize = 100;
 /// The pause after `accept` has failed.
 const PAUSE: Duration = Duration::from_millis(100);
 
-/// What all queries share.
+/// The state that the UDP and the TCP listener share.
 struct Server {
     zone: Zone,
     steering: Arc<Steering>,

@@ -31,7 +31,7 @@ pub(super) struct Question {
     pub(super) ended_ms: u64,
 }
 
-/// How far a node is with an erasure.
+/// The progress of one node's purge for an erasure.
 #[derive(Debug, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Purged {
@@ -146,10 +146,10 @@ impl LocalPurges {
         }
         let users: BTreeSet<UserId> = waiting.iter().filter_map(user_of).collect();
         let replicas = replicas_hash(&self.node);
-        self.insist(|| cluster.purges.purge_store()).await;
+        self.repeat(|| cluster.purges.purge_store()).await;
         let services = &self.node.services;
-        self.insist(|| services.purge_search()).await;
-        self.insist(|| services.delete_uploads_of(&users)).await;
+        self.repeat(|| services.purge_search()).await;
+        self.repeat(|| services.delete_uploads_of(&users)).await;
         let (mut batch, now) = (Batch::new(), cluster.wall_ms().to_be_bytes());
         for (key, erasure) in &waiting {
             batch.delete(Table::Node, key.clone());
@@ -164,7 +164,7 @@ impl LocalPurges {
     }
 
     /// Repeats a step until it succeeds.
-    async fn insist<F: Future<Output = Result<(), Fault>>>(&self, step: impl Fn() -> F) {
+    async fn repeat<F: Future<Output = Result<(), Fault>>>(&self, step: impl Fn() -> F) {
         let longest = RETRY.max(self.node.cluster.purges.every / RETRIES);
         retry("an erasure", &self.detail, longest, step).await;
     }

@@ -32,7 +32,7 @@ use crate::Erasures;
 
 /// Interval between checks of the sweeps' progress. `LOG_EVERY` is the interval between warnings in
 /// the log.
-const LOOK_EVERY: Duration = Duration::from_millis(250);
+const POLL_EVERY: Duration = Duration::from_millis(250);
 const LOG_EVERY: Duration = Duration::from_secs(10);
 /// The number of groups whose credentials end at the same time, so that their commands share writes
 /// to the disk.
@@ -130,7 +130,7 @@ impl RepeatedRemovals {
                     logged = Instant::now();
                     tracing::warn!(%user, %fault, "the node serves nobody until it has ended the access of this person again");
                 }
-                sleep(LOOK_EVERY).await;
+                sleep(POLL_EVERY).await;
             }
         }
         let mut running = JoinSet::new();
@@ -163,7 +163,7 @@ impl RepeatedRemovals {
         let mut ended = Vec::new();
         let (mut left, mut logged) = (self.people.clone(), Instant::now());
         while !left.is_empty() {
-            sleep(LOOK_EVERY).await;
+            sleep(POLL_EVERY).await;
             let mut why = String::new();
             for (user, keeps_messages) in std::mem::take(&mut left) {
                 match check_erased(port, user, keeps_messages).await {
@@ -200,7 +200,7 @@ async fn end_credentials(port: Arc<dyn ClusterPort>, group: GroupId, ops: Vec<co
                 logged = Instant::now();
                 tracing::warn!(%group, %fault, "the node serves nobody until it has ended a credential in this group again");
             }
-            sleep(LOOK_EVERY).await;
+            sleep(POLL_EVERY).await;
         }
     }
 }

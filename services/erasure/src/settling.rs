@@ -154,7 +154,7 @@ impl Settling {
                 self.purge_this_node(regions).await;
             }
             let all_purged = || self.logs.require_all_purged();
-            self.insist("all nodes purge their Raft logs", all_purged)
+            self.repeat("all nodes purge their Raft logs", all_purged)
                 .await;
             // A node that learned of the jurisdiction late may have filed another report abroad.
             if !self.move_records(regions).await {
@@ -165,14 +165,14 @@ impl Settling {
             self.mark(regions).await;
         }
         for region in regions {
-            self.insist("it confirms", || self.confirm(*region)).await;
+            self.repeat("it confirms", || self.confirm(*region)).await;
         }
     }
 
     async fn mark(&self, regions: &[RegionId]) {
         if !regions.is_empty() {
             let step = || std::future::ready(self.write_marks(regions));
-            self.insist("it records that it has no remains", step).await;
+            self.repeat("it records that it has no remains", step).await;
         }
     }
 
@@ -189,21 +189,21 @@ impl Settling {
     async fn move_records(&self, regions: &[RegionId]) -> bool {
         let has_erased = AtomicBool::new(false);
         let step = || records_abroad::move_home(&self.node, regions, &has_erased);
-        self.insist("reports and copies for legal holds move home", step)
+        self.repeat("reports and copies for legal holds move home", step)
             .await;
         has_erased.load(Ordering::Relaxed)
     }
 
     async fn purge_this_node(&self, regions: &[RegionId]) {
         let (cluster, services) = (&self.node.cluster, &self.node.services);
-        self.insist("it hands its files over", || services.delete_files_abroad())
+        self.repeat("it hands its files over", || services.delete_files_abroad())
             .await;
-        self.insist("it rewrites its store", || self.rewrite(regions))
+        self.repeat("it rewrites its store", || self.rewrite(regions))
             .await;
         // This also waits until the homes have all tentative messages of this node.
-        self.insist("it purges its store", || cluster.purges.purge_store())
+        self.repeat("it purges its store", || cluster.purges.purge_store())
             .await;
-        self.insist("it purges its search index", || services.purge_search())
+        self.repeat("it purges its search index", || services.purge_search())
             .await;
     }
 
@@ -213,7 +213,7 @@ impl Settling {
     }
 
     /// Repeats a step until it succeeds.
-    async fn insist<F: Future<Output = Result<(), Fault>>>(
+    async fn repeat<F: Future<Output = Result<(), Fault>>>(
         &self,
         what: &str,
         step: impl Fn() -> F,

@@ -25,7 +25,7 @@ enum Place {
 struct Item {
     place: Place,
     size: u64,
-    is_taken: AtomicBool,
+    is_used: AtomicBool,
 }
 
 /// The index of an archive's files. Only indexed files can be read, so a path in a record never
@@ -37,7 +37,7 @@ pub(crate) struct Archive {
     items: BTreeMap<String, Item>,
     /// Paths that cannot be read: symbolic links, and the files outside the folder that `enter`
     /// chose.
-    out_of_reach: Vec<String>,
+    unreadable: Vec<String>,
 }
 
 impl Archive {
@@ -122,12 +122,12 @@ impl Archive {
     }
 
     fn check_room(&self) -> anyhow::Result<()> {
-        check_count(self.items.len() + self.out_of_reach.len() + 1)
+        check_count(self.items.len() + self.unreadable.len() + 1)
     }
 
     fn add_link(&mut self, path: &str) -> anyhow::Result<()> {
         self.check_room()?;
-        self.out_of_reach.push(normalized(path));
+        self.unreadable.push(normalized(path));
         Ok(())
     }
 
@@ -137,13 +137,13 @@ impl Archive {
         let is_of_macos =
             |part: &str| matches!(part, "__MACOSX" | ".DS_Store") || part.starts_with("._");
         if !path.split('/').any(is_of_macos) {
-            let is_taken = AtomicBool::new(false);
+            let is_used = AtomicBool::new(false);
             self.items.insert(
                 path,
                 Item {
                     place,
                     size,
-                    is_taken,
+                    is_used,
                 },
             );
         }
@@ -162,7 +162,7 @@ impl Archive {
             if let Some(inside) = path.strip_prefix(folder) {
                 self.items.insert(inside.to_owned(), item);
             } else {
-                self.out_of_reach.push(path);
+                self.unreadable.push(path);
             }
         }
         Some(name)
@@ -171,15 +171,15 @@ impl Archive {
     /// Marks a file as used, so that [`Self::rest`] omits it. Reading a file marks it too.
     pub(crate) fn take(&self, path: &str) {
         if let Some(item) = self.items.get(&normalized(path)) {
-            item.is_taken.store(true, Ordering::Relaxed);
+            item.is_used.store(true, Ordering::Relaxed);
         }
     }
 
     /// The paths of all files that were not marked as used, including the unreadable ones.
     pub(crate) fn rest(&self) -> impl Iterator<Item = &String> {
         let items = self.items.iter();
-        let rest = items.filter(|(_, item)| !item.is_taken.load(Ordering::Relaxed));
-        rest.map(|(path, _)| path).chain(&self.out_of_reach)
+        let rest = items.filter(|(_, item)| !item.is_used.load(Ordering::Relaxed));
+        rest.map(|(path, _)| path).chain(&self.unreadable)
     }
 
     /// The paths that begin with `prefix`, in order.

@@ -34,7 +34,7 @@ pub enum Origin {
 impl Origin {
     /// If the file at `path` seems to contain messages, returns the folder or file to report as
     /// unread.
-    fn place_of_messages(self, path: &str) -> Option<&str> {
+    fn message_source(self, path: &str) -> Option<&str> {
         match self {
             Self::Slack => slack::folder_of_day(path),
             Self::Folkmoot => path.strip_suffix("/messages.jsonl"),
@@ -78,7 +78,7 @@ pub fn read(origin: Origin, path: &Path, limits: Limits) -> anyhow::Result<Draft
                 .add("file of the archive that was not read", path);
             draft
                 .unread
-                .extend(origin.place_of_messages(path).map(str::to_owned));
+                .extend(origin.message_source(path).map(str::to_owned));
         }
         if origin != Origin::Folkmoot {
             draft.number_equal_names();

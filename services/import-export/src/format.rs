@@ -247,11 +247,11 @@ record! {
         numbered: Option<Numbered>,
         time_ms: u64,
         kind: MessageKind,
-        /// Empty: a bot or an application.
+        /// The id of the author; empty for a bot or an application.
         author: String,
         /// The name of the author at that time. Empty: the name of the person.
         name: String,
-        /// In Markdown.
+        /// The text of the message, in Markdown.
         text: String,
         /// The message whose content this one replaces.
         edits: String,

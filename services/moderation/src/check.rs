@@ -24,7 +24,7 @@ use crate::verdict::Verdict;
 /// One request to the check, with messages of one sender in one group.
 #[derive(Clone, Copy)]
 pub(crate) struct Question<'a> {
-    /// Unique for each question.
+    /// The id of the request, which is unique.
     pub(crate) id: &'a str,
     pub(crate) now_ms: u64,
     /// `None` for a test call that an operator has asked for.
@@ -55,7 +55,7 @@ enum CheckAction {
 
 enum Failure {
     /// The server was not reached, or did not respond in time. This counts towards a pause.
-    Silent(String),
+    NoResponse(String),
     /// The server responded, but not as it should. This does not count towards a pause of the
     /// check, because a message can cause it, and one sender could then turn the check off for all.
     Unusable(String),
@@ -65,7 +65,7 @@ enum Failure {
 /// end of the resulting pause.
 #[derive(Default)]
 struct CircuitBreaker {
-    silent_calls: u32,
+    failed_calls: u32,
     paused_until: Option<Instant>,
 }
 
@@ -76,7 +76,7 @@ pub(crate) struct Checker {
     /// Number of messages for which the check gave no valid answer.
     pub(crate) unanswered: AtomicU64,
     /// Limits the number of concurrent calls.
-    places: Semaphore,
+    permits: Semaphore,
     breaker: Mutex<CircuitBreaker>,
 }
 
@@ -89,7 +89,7 @@ impl Checker {
             caller: Caller::new(Reach::Public(networks), wait)?,
             calls: CallLog::default(),
             unanswered: AtomicU64::new(0),
-            places: Semaphore::new(words::CHECKS_AT_ONCE),
+            permits: Semaphore::new(words::CHECKS_AT_ONCE),
             breaker: Mutex::default(),
         })
     }
@@ -103,7 +103,7 @@ impl Checker {
     pub(crate) async fn judge(&self, check: &Check, question: Question<'_>) -> Vec<Verdict> {
         let (mut calls, mut rest) = (Vec::new(), question.messages);
         while !rest.is_empty() {
-            let (messages, later) = rest.split_at(fitting(rest));
+            let (messages, later) = rest.split_at(batch_len(rest));
             let id = format!("{}-{}", question.id, calls.len());
             calls.push(async move {
                 self.judge_some(
@@ -129,7 +129,7 @@ impl Checker {
         }
         // If too many calls are running, the sender must retry: a flood must not be a way around
         // the check.
-        let Ok(_place) = self.places.try_acquire() else {
+        let Ok(_place) = self.permits.try_acquire() else {
             return vec![Verdict::Wait; count];
         };
         let verdicts = self.call(check, question).await;
@@ -154,7 +154,7 @@ impl Checker {
     ) -> Result<Vec<Verdict>, String> {
         let deadline = Duration::from_millis(check.deadline_ms);
         let late = |_| {
-            Err(Failure::Silent(format!(
+            Err(Failure::NoResponse(format!(
                 "no answer within {} ms",
                 check.deadline_ms
             )))
@@ -162,16 +162,16 @@ impl Checker {
         let answer = timeout(deadline, self.post(check, question))
             .await
             .unwrap_or_else(late);
-        if matches!(answer, Err(Failure::Silent(_))) {
+        if matches!(answer, Err(Failure::NoResponse(_))) {
             let mut breaker = self.breaker.lock();
-            breaker.silent_calls = breaker.silent_calls.saturating_add(1);
-            if breaker.silent_calls >= words::CHECK_FAILURES {
+            breaker.failed_calls = breaker.failed_calls.saturating_add(1);
+            if breaker.failed_calls >= words::CHECK_FAILURES {
                 breaker.paused_until = Some(Instant::now() + words::CHECK_PAUSE);
             }
         } else {
             self.end_pause();
         }
-        let answer = answer.map_err(|(Failure::Silent(why) | Failure::Unusable(why))| why);
+        let answer = answer.map_err(|(Failure::NoResponse(why) | Failure::Unusable(why))| why);
         self.calls.note(
             (),
             question.now_ms,
@@ -181,7 +181,7 @@ impl Checker {
     }
 
     async fn post(&self, check: &Check, question: Question<'_>) -> Result<Vec<Verdict>, Failure> {
-        let silent = |why: &dyn ToString| Failure::Silent(why.to_string());
+        let silent = |why: &dyn ToString| Failure::NoResponse(why.to_string());
         let url = self.caller.check(&check.url).map_err(|why| silent(&why))?;
         let key = SigningKey::parse(&check.secret).map_err(|why| silent(&why))?;
         let answer = self
@@ -205,7 +205,7 @@ impl Checker {
 }
 
 /// How many of these messages go into the next call: at least one.
-fn fitting(messages: &[&Append]) -> usize {
+fn batch_len(messages: &[&Append]) -> usize {
     let mut bytes = 0;
     let first = messages
         .iter()

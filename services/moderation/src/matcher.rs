@@ -12,7 +12,7 @@ use folkmoot_wire::words::{is_written_without_spaces, search_form};
 /// characters.
 pub(crate) fn compared_form(text: &str) -> String {
     let table = &*COMMON_FORMS;
-    visible_form(text, |letter| lone_form(table, letter), search_form)
+    visible_form(text, |letter| char_form(table, letter), search_form)
 }
 
 /// Like [`compared_form`], but keeps accents.
@@ -41,7 +41,7 @@ static COMMON_FORMS: LazyLock<Vec<Option<char>>> = LazyLock::new(|| {
 
 /// Returns the `search_form` of one character quickly, or `None` if it is not known. The result is
 /// valid only if all characters of the word have one.
-fn lone_form(table: &[Option<char>], letter: char) -> Option<char> {
+fn char_form(table: &[Option<char>], letter: char) -> Option<char> {
     match letter {
         // Chinese, Japanese and Korean characters and their punctuation stay unchanged.
         '\u{4e00}'..='\u{9fff}'

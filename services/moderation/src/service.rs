@@ -34,7 +34,7 @@ struct Rules {
     new_user_ms: u64,
 }
 
-/// What one node has counted since its start.
+/// The moderation metrics of one node since its start.
 #[derive(Debug, Default)]
 pub struct Figures {
     /// Number of messages and other texts that each word list has matched, by the list's name.
@@ -347,7 +347,7 @@ impl Rules {
 
     /// Whether the append needs a review: a word list matches it, the check must judge it, or it is
     /// encrypted and not exempt (see [`is_exempt`]).
-    fn concern(&self, group: GroupId, append: &Append) -> bool {
+    fn need_review(&self, group: GroupId, append: &Append) -> bool {
         if is_exempt(group, append) {
             return false;
         }
@@ -397,7 +397,7 @@ impl ModerationService for Moderation {
         self.is_on()
             && self.rules.load().as_ref().is_some_and(|rules| {
                 let mut appends = ops.iter().filter_map(judged_append);
-                rules.cover(group) && appends.any(|append| rules.concern(group, append))
+                rules.cover(group) && appends.any(|append| rules.need_review(group, append))
             })
     }
 

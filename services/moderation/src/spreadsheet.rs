@@ -75,7 +75,7 @@ pub fn read(file: &[u8], column: &str, encoding: &str) -> Result<WordFile, Fault
         ("all", ..) => None,
         (_, Ok(number @ 1..), _) => Some(number - 1),
         (_, _, Some((_, place))) => Some(place),
-        ("", ..) => check_is_plain(&rows).map(|()| None)?,
+        ("", ..) => check_one_dimensional(&rows).map(|()| None)?,
         _ => {
             return Err(invalid(format!(
                 "column: none has the title `{column:.40}`"
@@ -246,7 +246,7 @@ fn find_title(rows: &[Row], column: &str) -> Option<(usize, usize)> {
 }
 
 /// Fails unless the words form a single row or a single column.
-fn check_is_plain(rows: &[Row]) -> Result<(), Fault> {
+fn check_one_dimensional(rows: &[Row]) -> Result<(), Fault> {
     let columns: BTreeSet<usize> = rows
         .iter()
         .flat_map(filled)

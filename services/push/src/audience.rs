@@ -51,7 +51,7 @@ pub(crate) fn wanted(
         (is_reminder || message.sender.as_ref() != Some(user))
             && message.seq >= visible_from
             && match followed {
-                Some(followed) => awaits(followed, user, message),
+                Some(followed) => notifies_in_thread(followed, user, message),
                 None => !message.in_thread && wants(&own, needs_mention, user, message),
             }
     };
@@ -92,7 +92,7 @@ fn wants(own: &MemberSelf, needs_mention: bool, user: &UserId, message: &Message
 
 /// Whether `reply` notifies the user as an unread reply in a followed thread. It does so even in a
 /// muted conversation.
-fn awaits(followed: &FollowedValue, user: &UserId, reply: &Message) -> bool {
+fn notifies_in_thread(followed: &FollowedValue, user: &UserId, reply: &Message) -> bool {
     let is_named = reply.mentions.contains(user);
     match followed
         .threads
@@ -107,18 +107,18 @@ fn awaits(followed: &FollowedValue, user: &UserId, reply: &Message) -> bool {
 
 /// A user's private notification settings. Only the user's home knows them, so it makes the final
 /// decision.
-pub(crate) struct OwnChoices {
+pub(crate) struct PrivateSettings {
     /// The user has muted the conversation until a time that is still in the future.
-    pub mutes_for_now: bool,
+    pub is_muted: bool,
     pub blocks_sender: bool,
 }
 
-impl OwnChoices {
+impl PrivateSettings {
     /// Whether these settings let `message` notify the user.
     pub fn allow(&self, user: &UserId, message: &NewMessage) -> bool {
         let is_named = message.mentions.contains(&user.to_bytes());
         // A reply that is only in its thread reaches only followers, so muting does not stop it.
-        !self.blocks_sender && (is_named || message.in_thread || !self.mutes_for_now)
+        !self.blocks_sender && (is_named || message.in_thread || !self.is_muted)
     }
 }
 

@@ -4,7 +4,7 @@
 use crate::unseen::PEOPLE;
 
 /// The bounds grow in proportion to the node's maximum of sessions, within this range.
-const SESSIONS: (usize, usize) = (100_000, 100_000_000);
+const SESSIONS_RANGE: (usize, usize) = (100_000, 100_000_000);
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct Bounds {
@@ -14,7 +14,7 @@ pub(crate) struct Bounds {
     pub groups_at_once: usize,
     /// Maximum number of `AbsentNews` requests that are on their way to the homes of users, or
     /// pending there. Further ones are sent later.
-    pub telling: usize,
+    pub news_permits: usize,
     /// Maximum number of groups with messages that are queued for one unreachable home.
     pub unreached_groups: usize,
     /// Maximum number of users with queued messages.
@@ -28,12 +28,12 @@ pub(crate) struct Bounds {
 
 impl Bounds {
     pub fn for_sessions(sessions: usize) -> Self {
-        let percent = sessions.clamp(SESSIONS.0, SESSIONS.1) / (SESSIONS.0 / 100);
+        let percent = sessions.clamp(SESSIONS_RANGE.0, SESSIONS_RANGE.1) / (SESSIONS_RANGE.0 / 100);
         let scaled = |least: usize| least.saturating_mul(percent) / 100;
         Self {
             groups: scaled(50_000),
             groups_at_once: scaled(32),
-            telling: scaled(20_000),
+            news_permits: scaled(20_000),
             unreached_groups: scaled(10_000),
             users: scaled(PEOPLE),
             users_at_once: scaled(1_024),
@@ -55,6 +55,6 @@ mod tests {
         assert_eq!(of(0), (50_000, 200_000, 512));
         assert_eq!(of(100_000), of(0));
         assert_eq!(of(400_000), (200_000, 800_000, 2_048));
-        assert_eq!(of(usize::MAX), of(SESSIONS.1));
+        assert_eq!(of(usize::MAX), of(SESSIONS_RANGE.1));
     }
 }

@@ -29,7 +29,7 @@ use crate::members::shown_name;
 use crate::unseen::{Leadership, MESSAGES, Unseen};
 
 /// Interval between checks for shards that this node has begun to lead.
-const LOOK: Duration = Duration::from_secs(2);
+const POLL_EVERY: Duration = Duration::from_secs(2);
 /// Maximum random delay before a search for users with pending notifications. It gives the replicas
 /// of a node that has just started time to catch up.
 const PAUSE: Duration = Duration::from_secs(10);
@@ -43,7 +43,7 @@ const HEADS_AT_ONCE: usize = 16;
 impl Push {
     /// Searches for users with pending notifications, once for each shard and term in which this
     /// node leads.
-    pub(crate) async fn look_after_shards(self: &Arc<Self>) {
+    pub(crate) async fn recover_led_shards(self: &Arc<Self>) {
         let mut searches = BTreeMap::new();
         loop {
             let led = self.cluster.led_shards();
@@ -54,7 +54,7 @@ impl Push {
             }
             searches.retain(|key, _| led.contains(key));
             self.tickets.lock().forget_abandoned(Instant::now());
-            sleep_until(self.cluster_port.next_beat(LOOK)).await;
+            sleep_until(self.cluster_port.next_beat(POLL_EVERY)).await;
         }
     }
 
@@ -139,7 +139,7 @@ impl Push {
         let now_ms = self.cluster_port.wall_ms();
         let (mut result, mut old_heads) = (Ok(()), Vec::new());
         for (group, state) in groups.into_iter().zip(states) {
-            if let Some(seq) = state.as_ref().and_then(|state| old_head(state, now_ms)) {
+            if let Some(seq) = state.as_ref().and_then(|state| idle_head(state, now_ms)) {
                 old_heads.push((group, seq));
             }
             let found = match state {
@@ -151,7 +151,7 @@ impl Push {
                     // Do not evict a conversation to make room: it would count as new again at each
                     // further attempt.
                     if unseen.has_room_for(&group)
-                        && let Some(news) = self.rings.without_followed(user, group, &news)
+                        && let Some(news) = self.rings.without_ringing(user, group, &news)
                     {
                         unseen.add(Unseen::of(group, &news, Instant::now()));
                     }
@@ -233,7 +233,7 @@ impl Push {
 
 /// The seq of the last entry in `state`, if a lagging replica could lack waiting messages after it.
 /// A recent entry gives `None`, or else the replica of a busy group would always seem to lag.
-fn old_head(state: &ReadState, now_ms: u64) -> Option<u64> {
+fn idle_head(state: &ReadState, now_ms: u64) -> Option<u64> {
     let head = state.head.as_ref();
     let (seq, hlc) = head.map_or((0, 0), |head| (head.seq, head.hlc));
     (Hlc::from_u64(hlc).millis() + RECENT_MS < now_ms).then_some(seq)

@@ -20,7 +20,7 @@ use crate::Push;
 
 /// Maximum number of attempts to claim a token. The second one succeeds unless a third user claims
 /// the token at that moment.
-const CLAIMS: usize = 3;
+const CLAIM_ATTEMPTS: usize = 3;
 /// Timeout for a lookup in the user directory, which can be in a region that is down.
 const DIRECTORY_WAIT: Duration = Duration::from_secs(1);
 
@@ -58,18 +58,18 @@ impl Push {
 
     /// Makes `user` the owner of the target's push token and VoIP token, and removes the devices of
     /// other users that have them. See [`folkmoot_ports::push::PushService::claim`].
-    pub(crate) async fn take_token(&self, user: UserId, target: &PushTarget) -> Result<(), Fault> {
+    pub(crate) async fn claim_all(&self, user: UserId, target: &PushTarget) -> Result<(), Fault> {
         // Apple can change one token of a phone, and keep the other.
         if !target.call.is_empty() {
-            self.take_by_hash(user, target, call_token_hash).await?;
+            self.claim_token(user, target, call_token_hash).await?;
         }
-        self.take_by_hash(user, target, token_hash).await
+        self.claim_token(user, target, token_hash).await
     }
 
     /// Makes `user` the owner of one token, and removes it from the former owner's devices. The
     /// former owner stays in the directory until that is done, so that a retry after a failure
     /// finds them again.
-    async fn take_by_hash(
+    async fn claim_token(
         &self,
         user: UserId,
         target: &PushTarget,
@@ -77,7 +77,7 @@ impl Push {
     ) -> Result<(), Fault> {
         let hash = hash_of(target).ok_or(Code::Invalid)?;
         let mut former = None;
-        for _ in 0..CLAIMS {
+        for _ in 0..CLAIM_ATTEMPTS {
             let owner = self.cluster.claim_token(&hash, user, former).await?;
             if owner == user {
                 return Ok(());
@@ -106,7 +106,7 @@ impl Push {
     /// Tries to remove only a device's VoIP token. After a failure, the next incoming call tries
     /// again.
     pub(crate) async fn forget_call_token(&self, user: UserId, device: &PushDevice) {
-        let change = command::Op::ChangePushWithCall(end_of(device));
+        let change = command::Op::ChangePushWithCall(removal(device));
         if let Err(fault) = self.cluster_port.propose(user.self_group(), change).await {
             tracing::debug!(%fault, "cannot remove a refused token for calls now");
         }
@@ -141,14 +141,14 @@ impl Push {
 
     /// Removes a device, unless it has registered another target since.
     async fn remove_device(&self, user: UserId, device: &PushDevice) -> Result<(), Fault> {
-        let change = command::Op::ChangePush(end_of(device));
+        let change = command::Op::ChangePush(removal(device));
         self.cluster_port.propose(user.self_group(), change).await?;
         Ok(())
     }
 }
 
 /// Builds the change that unregisters a device's current target.
-fn end_of(device: &PushDevice) -> ChangePush {
+fn removal(device: &PushDevice) -> ChangePush {
     ChangePush {
         device: device.device,
         target: device.target.clone(),

@@ -73,23 +73,23 @@ impl Message {
     }
 }
 
-/// The messages that wait, by group.
+/// The buffered messages, by group.
 #[derive(Debug, Default)]
 pub(crate) struct Gathered {
     /// Maximum number of groups with buffered messages. Messages of further groups cause no
     /// notification.
-    most: usize,
+    max_groups: usize,
     /// Number of messages that were dropped because too many groups had buffered messages.
     pub dropped: u64,
     groups: BTreeMap<GroupId, Vec<Message>>,
     /// The deadline of each group in `groups`, the earliest first.
-    ends: VecDeque<(Instant, GroupId)>,
+    deadlines: VecDeque<(Instant, GroupId)>,
 }
 
 impl Gathered {
-    pub fn new(most: usize) -> Self {
+    pub fn new(max_groups: usize) -> Self {
         Self {
-            most,
+            max_groups,
             ..Self::default()
         }
     }
@@ -112,9 +112,9 @@ impl Gathered {
             }
             let at = waiting.partition_point(|one| one.seq < message.seq);
             waiting.insert(at, message);
-        } else if self.groups.len() < self.most {
+        } else if self.groups.len() < self.max_groups {
             self.groups.insert(group, vec![message]);
-            self.ends.push_back((now + GATHER, group));
+            self.deadlines.push_back((now + GATHER, group));
         } else {
             self.dropped += 1;
         }
@@ -137,7 +137,7 @@ impl Gathered {
 
     /// Removes and returns the group with the earliest deadline, if that has passed.
     pub fn take(&mut self, now: Instant) -> Option<(GroupId, Vec<Message>)> {
-        let (_, group) = self.ends.pop_front_if(|(end, _)| *end <= now)?;
+        let (_, group) = self.deadlines.pop_front_if(|(end, _)| *end <= now)?;
         Some((group, self.groups.remove(&group)?))
     }
 }

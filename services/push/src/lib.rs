@@ -81,7 +81,7 @@ pub use services::{
 /// The name of the cluster setting that holds the key for Web Push.
 const KEY: &str = "push_key";
 /// Interval between checks for groups and users whose notifications are due.
-const LOOK: Duration = Duration::from_millis(250);
+const POLL_EVERY: Duration = Duration::from_millis(250);
 /// Maximum number of users whose silent pushes are prepared concurrently. Recalls have the same
 /// limit.
 const CHECKS_AT_ONCE: usize = 128;
@@ -89,7 +89,7 @@ const CHECKS_AT_ONCE: usize = 128;
 const PROBE: Duration = Duration::from_secs(5);
 /// How far back in its logs a shard starts if it has no stored position for notifications yet, in
 /// milliseconds.
-const FIRST_MS: u64 = 600_000;
+const REWIND_MS: u64 = 600_000;
 /// The timeout and the polling interval for waiting until a new key has reached this node.
 const KEY_WAIT: (Duration, Duration) = (Duration::from_secs(5), Duration::from_millis(50));
 
@@ -110,7 +110,7 @@ pub struct Push {
     texts: Mutex<Texts>,
     inbox: Mutex<Inbox>,
     /// The users whom a task has taken out of `inbox`, and is currently notifying.
-    looked_after: Mutex<BTreeSet<UserId>>,
+    users_in_flight: Mutex<BTreeSet<UserId>>,
     /// For each shard, the last term in which [`Push::leadership`] has confirmed this leader.
     confirmed_terms: Mutex<BTreeMap<ShardId, u64>>,
     /// Which notifications and badges phones show, so that they are cleared once the user has read
@@ -118,7 +118,7 @@ pub struct Push {
     shown: Mutex<Shown>,
     rings: Rings,
     /// Limits the concurrent `AbsentNews` requests to the homes of users.
-    telling: Arc<Semaphore>,
+    news_permits: Arc<Semaphore>,
     service_calls: CallLog<&'static str>,
     device_calls: CallLog<(UserId, u64)>,
     attempts: Mutex<BTreeMap<&'static str, Attempts>>,
@@ -167,11 +167,11 @@ impl Push {
             recalled: Mutex::new(Gathered::new(bounds.groups)),
             texts: Mutex::default(),
             inbox: Mutex::new(Inbox::new(bounds.users)),
-            looked_after: Mutex::default(),
+            users_in_flight: Mutex::default(),
             confirmed_terms: Mutex::default(),
             shown: Mutex::default(),
             rings: Rings::new(),
-            telling: Arc::new(Semaphore::new(bounds.telling)),
+            news_permits: Arc::new(Semaphore::new(bounds.news_permits)),
             service_calls: CallLog::default(),
             device_calls: CallLog::default(),
             attempts: Mutex::default(),
@@ -205,31 +205,31 @@ impl Push {
             }
             consumers.add(PUSH, Arc::clone(&push) as Arc<dyn Consumer>);
             tokio::join!(
-                push.look_after_groups(),
-                push.look_after_users(),
-                push.look_after_phones(),
-                push.look_after_recalls(),
-                push.look_after_rings(),
-                push.look_after_shards(),
-                push.look_after_unreached()
+                push.dispatch_groups(),
+                push.dispatch_users(),
+                push.dispatch_clears(),
+                push.dispatch_recalls(),
+                push.dispatch_rings(),
+                push.recover_led_shards(),
+                push.probe_homes()
             );
         }))
     }
 
     /// Sends news of each group's buffered messages when they are due. Never returns.
-    async fn look_after_groups(self: &Arc<Self>) {
+    async fn dispatch_groups(self: &Arc<Self>) {
         let mut running = JoinSet::new();
         loop {
-            sleep_until(self.cluster_port.next_beat(LOOK)).await;
+            sleep_until(self.cluster_port.next_beat(POLL_EVERY)).await;
             while let Some(waiting) = self.next_group() {
-                self.start_telling(&mut running, waiting, None).await;
+                self.spawn_fan_out(&mut running, waiting, None).await;
             }
         }
     }
 
     /// Probes the unreachable homes. When one answers again, sends it the queued messages that its
     /// users still have not read.
-    async fn look_after_unreached(self: &Arc<Self>) {
+    async fn probe_homes(self: &Arc<Self>) {
         let mut running = JoinSet::new();
         loop {
             sleep_until(self.cluster_port.next_beat(PROBE)).await;
@@ -247,7 +247,7 @@ impl Push {
                     continue;
                 };
                 while let Some(waiting) = groups.take(Instant::now() + GATHER) {
-                    self.start_telling(&mut running, waiting, Some(home)).await;
+                    self.spawn_fan_out(&mut running, waiting, Some(home)).await;
                 }
             }
         }
@@ -255,7 +255,7 @@ impl Push {
 
     /// Starts a task that sends news of these messages to the members' homes, and queues them again
     /// after a temporary failure. With `only_for`, only the users of that home get the news.
-    async fn start_telling(
+    async fn spawn_fan_out(
         self: &Arc<Self>,
         running: &mut JoinSet<()>,
         (group, messages): (GroupId, Vec<Message>),
@@ -264,11 +264,11 @@ impl Push {
         make_room(running, self.bounds.groups_at_once).await;
         let push = Arc::clone(self);
         running.spawn(async move {
-            match push.tell_members(group, messages.clone(), only_for).await {
+            match push.fan_out_messages(group, messages.clone(), only_for).await {
                 Ok(()) => {}
                 Err(fault) if fault.code.temporary() => {
                     tracing::debug!(%group, %fault, "cannot find the members to notify now: trying again");
-                    push.tell_later(group, messages, only_for);
+                    push.requeue(group, messages, only_for);
                 }
                 Err(fault) => {
                     tracing::info!(%group, %fault, "members of a group get no push notifications for some messages");
@@ -278,21 +278,21 @@ impl Push {
     }
 
     /// Notifies the users in `inbox` when they are due. Never returns.
-    async fn look_after_users(self: &Arc<Self>) {
+    async fn dispatch_users(self: &Arc<Self>) {
         let mut running = JoinSet::new();
         loop {
-            sleep_until(self.cluster_port.next_beat(LOOK)).await;
+            sleep_until(self.cluster_port.next_beat(POLL_EVERY)).await;
             while let Some((user, unseen)) = self.next_user() {
                 self.make_room_to_send(&mut running, self.bounds.users_at_once)
                     .await;
                 let push = Arc::clone(self);
-                running.spawn(async move { push.look_after(user, unseen).await });
+                running.spawn(async move { push.process_user(user, unseen).await });
             }
         }
     }
 
     /// Clears from phones the notifications that their users have read elsewhere. Never returns.
-    async fn look_after_phones(self: &Arc<Self>) {
+    async fn dispatch_clears(self: &Arc<Self>) {
         let mut running = JoinSet::new();
         loop {
             sleep(shown::SCAN).await;
@@ -308,7 +308,7 @@ impl Push {
 
     /// Tells the homes of users about recalled messages, and removes the texts of such messages
     /// from the devices of this node's users. Never returns.
-    async fn look_after_recalls(self: &Arc<Self>) {
+    async fn dispatch_recalls(self: &Arc<Self>) {
         let (mut groups, mut users) = (JoinSet::new(), JoinSet::new());
         let next_group = || self.recalled.lock().take(Instant::now());
         loop {
@@ -317,7 +317,7 @@ impl Push {
                 make_room(&mut groups, self.bounds.groups_at_once).await;
                 let push = Arc::clone(self);
                 groups.spawn(async move {
-                    if let Err(fault) = push.tell_of_recalls(group, recalled).await {
+                    if let Err(fault) = push.fan_out_recalls(group, recalled).await {
                         tracing::info!(%group, %fault, "notifications keep the text of recalled messages");
                     }
                 });
@@ -340,7 +340,7 @@ impl Push {
         // The sender lives as long as `self`.
         let _ = pause.wait_for(|is_paused| !is_paused).await;
         while running.len() >= at_once + self.services.under_way() {
-            _ = timeout(LOOK, running.join_next()).await;
+            _ = timeout(POLL_EVERY, running.join_next()).await;
         }
     }
 
@@ -437,7 +437,7 @@ impl PushService for Push {
     }
 
     async fn claim(&self, user: UserId, target: &PushTarget) -> Result<(), Fault> {
-        self.take_token(user, target).await
+        self.claim_all(user, target).await
     }
 
     fn absent(&self, news: AbsentNews) -> bool {
@@ -458,7 +458,7 @@ impl PushService for Push {
             if news.is_ring {
                 self.rings.ring(user, group, &news);
             } else if news.recalled.is_empty() {
-                if let Some(news) = self.rings.without_followed(user, group, &news) {
+                if let Some(news) = self.rings.without_ringing(user, group, &news) {
                     inbox.tell(user, group, &news, Instant::now());
                     inbox.keep_ticket(&user, ticket.clone());
                 }
@@ -472,11 +472,11 @@ impl PushService for Push {
     }
 }
 
-/// Gets the entries of all groups that this node leads.
+/// Consumes the entries of all groups that this node leads.
 #[async_trait]
 impl Consumer for Push {
     fn since_ms(&self) -> u64 {
-        self.cluster_port.wall_ms().saturating_sub(FIRST_MS)
+        self.cluster_port.wall_ms().saturating_sub(REWIND_MS)
     }
 
     fn unfinished_since(&self) -> Option<Instant> {

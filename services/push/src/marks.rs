@@ -34,7 +34,7 @@ fn inline(text: &str) -> String {
     let (mut shown, mut rest) = (String::new(), text);
     while let Some(first) = rest.chars().next() {
         let before = shown.chars().next_back().unwrap_or(' ');
-        if let Some((words, after)) = link(rest).or_else(|| marked(before, rest)) {
+        if let Some((words, after)) = link(rest).or_else(|| formatted_span(before, rest)) {
             shown.push_str(&words);
             rest = after;
         } else {
@@ -67,7 +67,7 @@ fn link(text: &str) -> Option<(String, &str)> {
 
 /// Parses a formatted span at the start of the text, and returns its content and the text after it.
 /// `before` is the preceding character.
-fn marked(before: char, text: &str) -> Option<(String, &str)> {
+fn formatted_span(before: char, text: &str) -> Option<(String, &str)> {
     let mark = PAIRS.into_iter().find(|mark| text.starts_with(mark))?;
     let (inside, after) = text[mark.len()..].split_once(mark)?;
     // Chinese has no spaces around bold words or code.

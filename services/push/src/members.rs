@@ -30,7 +30,7 @@ pub(crate) const TEXT_MAX: usize = 300;
 /// Once this many recipients are collected, their news is sent.
 const USERS: usize = 10_000;
 /// Maximum delay before each retry of sending news to an unreachable home.
-const AGAIN: [Duration; 4] = [
+const RETRY_DELAYS: [Duration; 4] = [
     Duration::from_secs(2),
     Duration::from_secs(6),
     Duration::from_secs(20),
@@ -59,7 +59,7 @@ struct News {
 impl Push {
     /// Sends news to the homes of the members who have not read these messages. With `only_for`,
     /// only for the users of that home.
-    pub(crate) async fn tell_members(
+    pub(crate) async fn fan_out_messages(
         self: &Arc<Self>,
         group: GroupId,
         mut messages: Vec<Message>,
@@ -87,7 +87,7 @@ impl Push {
     }
 
     /// Tells the members whom these recalled messages may have notified, unless they have read them.
-    pub(crate) async fn tell_of_recalls(
+    pub(crate) async fn fan_out_recalls(
         self: &Arc<Self>,
         group: GroupId,
         recalled: Vec<Message>,
@@ -279,7 +279,7 @@ impl Push {
             let messages: Vec<Message> = messages.cloned().collect();
             let contents = chosen.iter().filter_map(|at| news.contents.get(*at));
 
-            let mut told = AbsentNews {
+            let mut request = AbsentNews {
                 shard: home.shard.0,
                 group: news.group.to_bytes(),
                 name: shown_name(&news.value),
@@ -289,15 +289,15 @@ impl Push {
                 ..AbsentNews::default()
             };
             match news.contents.is_empty() {
-                true => told.recalled = messages.iter().map(|one| one.seq).collect(),
-                false => told.ticket = self.random(),
+                true => request.recalled = messages.iter().map(|one| one.seq).collect(),
+                false => request.ticket = self.random(),
             }
             // Only the newest message is ever shown.
-            for earlier in told.messages.iter_mut().rev().skip(1) {
+            for earlier in request.messages.iter_mut().rev().skip(1) {
                 (earlier.header, earlier.body) = Default::default();
             }
-            let Ok(place) = Arc::clone(&self.telling).try_acquire_owned() else {
-                self.note_unreached(home, news.group, &told, messages);
+            let Ok(place) = Arc::clone(&self.news_permits).try_acquire_owned() else {
+                self.note_unreached(home, news.group, &request, messages);
                 tracing::info!(
                     shard = home.shard.0,
                     "users get push notifications late: too much news waits for unreachable homes"
@@ -306,7 +306,7 @@ impl Push {
             };
             let (push, group) = (Arc::clone(self), news.group);
             tokio::spawn(async move {
-                push.tell_home(home, group, told, messages).await;
+                push.deliver_to_home(home, group, request, messages).await;
                 drop(place);
             });
         }
@@ -314,14 +314,14 @@ impl Push {
 
     /// Sends news to a home repeatedly, until that home has sent the notifications or has stored
     /// that they are pending.
-    async fn tell_home(
+    async fn deliver_to_home(
         &self,
         home: Home,
         group: GroupId,
         mut news: AbsentNews,
         messages: Vec<Message>,
     ) {
-        let (mut pauses, start) = (AGAIN.iter(), Instant::now());
+        let (mut pauses, start) = (RETRY_DELAYS.iter(), Instant::now());
         while start.elapsed() < KEEP {
             let answer = self.cluster.tell_absent(news.clone()).await;
             let is_recent = answer.is_ok() && start.elapsed() < GATHER;
@@ -343,7 +343,7 @@ impl Push {
             }
             if !home.is_current(&*self.cluster_port) {
                 // A split has given some of the users another home.
-                return self.tell_later(group, messages, Some(home));
+                return self.requeue(group, messages, Some(home));
             }
             if is_recent {
                 continue;
@@ -369,12 +369,12 @@ impl Push {
         let users = news.users.len() as u64;
         self.untold.fetch_add(users, Ordering::Relaxed);
         if news.recalled.is_empty() {
-            self.tell_later(group, messages, Some(home));
+            self.requeue(group, messages, Some(home));
         }
     }
 
-    /// Queues messages for another call of [`Push::tell_members`].
-    pub(crate) fn tell_later(
+    /// Queues messages for another call of [`Push::fan_out_messages`].
+    pub(crate) fn requeue(
         &self,
         group: GroupId,
         mut messages: Vec<Message>,

@@ -13,7 +13,7 @@ use futures_util::future::join_all;
 use tokio::time::Instant;
 
 use crate::Push;
-use crate::audience::OwnChoices;
+use crate::audience::PrivateSettings;
 use crate::badge::HOMES_WAIT;
 use crate::encrypted::{Readers, with_copy, with_message};
 use crate::notification::describe;
@@ -24,7 +24,7 @@ use crate::services::Sent;
 use crate::unseen::{Conversation, Failure, KEEP, Unseen};
 
 /// Interval between checks whether the user is still connected.
-const LOOK_AGAIN: Duration = Duration::from_secs(5);
+const SESSION_POLL: Duration = Duration::from_secs(5);
 /// Interval between checks whether a quiet time still lasts, because the user may end it early.
 pub(crate) const QUIET_CHECK: Duration = Duration::from_mins(5);
 /// Interval between attempts to read the pending messages while the home of a group is unreachable.
@@ -40,7 +40,7 @@ const GIVE_UP: Duration = Duration::from_hours(24);
 impl Push {
     /// Notifies a user, unless they are using a session or have read everything. Puts the messages
     /// that still count for later notifications back into the inbox.
-    pub(crate) async fn look_after(&self, user: UserId, mut unseen: Unseen) {
+    pub(crate) async fn process_user(&self, user: UserId, mut unseen: Unseen) {
         let now = Instant::now();
         let is_connected = match self.cluster.connected(&user) {
             // The sender may still ask this node: after a split, or if this node leads again.
@@ -49,9 +49,9 @@ impl Push {
             Connected::InUse | Connected::Unknown => true,
         };
         if is_connected && unseen.is_stored && unseen.waits_for_session(now) {
-            return self.inbox.lock().put(user, unseen, now + LOOK_AGAIN);
+            return self.inbox.lock().put(user, unseen, now + SESSION_POLL);
         }
-        let is_alone = self.looked_after.lock().insert(user);
+        let is_alone = self.users_in_flight.lock().insert(user);
         match self
             .notify_or_store(user, &mut unseen, is_connected, is_alone)
             .await
@@ -60,11 +60,11 @@ impl Push {
             Ok(None) => {}
             Err(fault) => {
                 tracing::debug!(%fault, "cannot look after the notifications of a user now: trying again");
-                self.inbox.lock().put(user, unseen, now + LOOK_AGAIN);
+                self.inbox.lock().put(user, unseen, now + SESSION_POLL);
             }
         }
         if is_alone {
-            self.looked_after.lock().remove(&user);
+            self.users_in_flight.lock().remove(&user);
         }
     }
 
@@ -83,7 +83,7 @@ impl Push {
         let stored = self.push_value(user).await?;
         if !is_alone && stored.waiting_since_ms > 0 {
             // Another task has the pending messages of this user, and may be sending them.
-            return Ok(Some(Instant::now() + LOOK_AGAIN));
+            return Ok(Some(Instant::now() + SESSION_POLL));
         }
         let is_complete = unseen.complete_in == Some(leadership)
             || self.catch_up(user, stored.waiting_since_ms, unseen).await;
@@ -91,7 +91,7 @@ impl Push {
         let mut again = if unseen.latest().is_none_or(|latest| now >= latest + KEEP) {
             None
         } else if is_connected && unseen.waits_for_session(now) {
-            Some(now + LOOK_AGAIN)
+            Some(now + SESSION_POLL)
         } else {
             self.notify(user, unseen, is_connected).await?
         };
@@ -210,9 +210,9 @@ impl Push {
                     self.notify_phone(user, device, &shown, (missed, badges.as_ref()))
                         .await
                 }
-                false => (self.notify_plainly(user, device, &shown).await, None),
+                false => (self.notify_unsealed(user, device, &shown).await, None),
             };
-            let failure = failed(&sent, before, Instant::now(), self.random())?;
+            let failure = next_failure(&sent, before, Instant::now(), self.random())?;
             Some((device.device, Failure { missed, ..failure }))
         }));
         remaining.extend(sent.await.into_iter().flatten());
@@ -307,8 +307,8 @@ impl Push {
                 }
             }
             conversation.messages.retain(|_, message| {
-                let choices = OwnChoices {
-                    mutes_for_now: kept.muted_until_ms > now_ms,
+                let choices = PrivateSettings {
+                    is_muted: kept.muted_until_ms > now_ms,
                     blocks_sender: blocked.get(&message.sender) == Some(&true),
                 };
                 choices.allow(&user, message) && !hiding::is_hidden(&kept.hidden, message.seq)
@@ -319,7 +319,7 @@ impl Push {
     }
 
     /// Sends one notification about all conversations, to a device that has not registered a key.
-    async fn notify_plainly(
+    async fn notify_unsealed(
         &self,
         user: UserId,
         device: &PushDevice,
@@ -384,7 +384,7 @@ fn is_read(message: &NewMessage, state: &ReadState) -> bool {
 
 /// Returns the retry state after an attempt, with exponential backoff. `None` if the device needs
 /// no further attempt.
-pub(crate) fn failed(
+pub(crate) fn next_failure(
     sent: &Sent,
     before: Option<Failure>,
     now: Instant,

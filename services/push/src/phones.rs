@@ -29,7 +29,7 @@ pub(crate) fn has_key(device: &PushDevice) -> bool {
 /// Builds the notifications that a phone lacks, the oldest first. Each comes with the arrival time
 /// of its conversation, or of the oldest one for a summary. For `missed`, see
 /// [`crate::unseen::Failure::missed`].
-fn lacking(
+fn missing_payloads(
     sealer: &Sealer,
     unseen: &BTreeMap<GroupId, Conversation>,
     missed: Option<Instant>,
@@ -66,7 +66,7 @@ impl Push {
         };
         let badge = badges.map(|(unread, readers)| readers.badge(device, unread));
         let total = badges.map(|(unread, _)| unread.badge);
-        for (at, payload) in lacking(&sealer, unseen, missed, badge) {
+        for (at, payload) in missing_payloads(&sealer, unseen, missed, badge) {
             let sent = self.send_to(user, device, &payload).await;
             if matches!(sent, Sent::Ended | Sent::Later(_)) {
                 return (sent, at);

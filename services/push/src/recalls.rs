@@ -9,7 +9,7 @@ use folkmoot_wire::{Fault, GroupId, UserId};
 use tokio::time::Instant;
 
 use crate::notification::describe_recall;
-use crate::notify::{QUIET_CHECK, failed};
+use crate::notify::{QUIET_CHECK, next_failure};
 use crate::phones::has_key;
 use crate::sealed::Payload;
 use crate::services::Sent;
@@ -24,8 +24,8 @@ const GRACE: Duration = Duration::from_hours(1);
 /// Maximum number of remembered texts, and of queued recalls. Further texts stay on their devices.
 const TEXTS: usize = 2 * PEOPLE;
 
-/// Where a notification is: the user, the device and the tag.
-pub(crate) type Place = (UserId, u64, String);
+/// Identifies a shown notification by the user, the device and the tag.
+pub(crate) type NotificationKey = (UserId, u64, String);
 
 /// A record that a device shows the text of a message.
 #[derive(Debug, Clone, Copy, PartialEq)]
@@ -42,7 +42,7 @@ pub(crate) struct Text {
 /// The texts that devices have got within [`KEEP`], and that no later notification has replaced.
 #[derive(Debug, Default)]
 pub(crate) struct Texts {
-    shown: BTreeMap<Place, Text>,
+    shown: BTreeMap<NotificationKey, Text>,
     recalls: VecDeque<(Instant, UserId, GroupId, Vec<u64>)>,
 }
 
@@ -85,7 +85,7 @@ impl Texts {
 
     /// Returns the texts to remove now. Each is returned only once, unless [`Texts::try_again`] is
     /// called for it.
-    pub fn due(&mut self, now: Instant) -> Vec<(Place, Text)> {
+    pub fn due(&mut self, now: Instant) -> Vec<(NotificationKey, Text)> {
         let settled = self.recalls.partition_point(|(at, ..)| *at <= now);
         for (_, user, group, seqs) in self.recalls.drain(..settled) {
             let later = self.shown.range_mut((user, 0, String::new())..);
@@ -106,12 +106,12 @@ impl Texts {
     }
 
     /// Returns the stored record of `text`, unless a later notification has replaced it.
-    fn still_shown(&mut self, place: &Place, text: &Text) -> Option<&mut Text> {
+    fn still_shown(&mut self, place: &NotificationKey, text: &Text) -> Option<&mut Text> {
         let shown = self.shown.get_mut(place);
         shown.filter(|shown| (shown.group, shown.seq) == (text.group, text.seq))
     }
 
-    fn try_again(&mut self, place: &Place, text: &Text, failure: Failure) {
+    fn try_again(&mut self, place: &NotificationKey, text: &Text, failure: Failure) {
         if let Some(shown) = self.still_shown(place, text) {
             (shown.remove_at, shown.failure) = (Some(failure.again), Some(failure));
         }
@@ -120,15 +120,15 @@ impl Texts {
 
 impl Push {
     /// Makes one attempt to remove a text from a device, and schedules a retry if it fails.
-    pub(crate) async fn remove_text(&self, place: Place, text: Text) {
+    pub(crate) async fn remove_text(&self, place: NotificationKey, text: Text) {
         let sent = self.send_recall(&place, &text).await;
         let sent = sent.unwrap_or(Sent::Later(None));
-        if let Some(failure) = failed(&sent, text.failure, Instant::now(), self.random()) {
+        if let Some(failure) = next_failure(&sent, text.failure, Instant::now(), self.random()) {
             self.texts.lock().try_again(&place, &text, failure);
         }
     }
 
-    async fn send_recall(&self, place: &Place, text: &Text) -> Result<Sent, Fault> {
+    async fn send_recall(&self, place: &NotificationKey, text: &Text) -> Result<Sent, Fault> {
         let (user, devices) = (place.0, self.devices(place.0).await?);
         let device = devices.iter().find(|device| device.device == place.1);
         let Some((device, sealer)) = device.and_then(|one| Some((one, self.sealer(one)?))) else {

@@ -40,9 +40,9 @@ use crate::{Push, make_room, quiet};
 const RINGS: usize = 10_000;
 /// The polling interval and the maximum number of attempts for waiting until this node's replica of
 /// a group has the new call.
-const COPY_WAIT: (Duration, usize) = (Duration::from_millis(100), 30);
+const REPLICA_WAIT: (Duration, usize) = (Duration::from_millis(100), 30);
 /// Interval between checks whether a call is still ringing.
-const LOOK: Duration = Duration::from_secs(2);
+const POLL_EVERY: Duration = Duration::from_secs(2);
 
 enum Step {
     /// At the home of the group: a call has started. Has the seq and the time of its message, and
@@ -96,7 +96,7 @@ impl Rings {
 
     /// Returns `news` without the messages of calls that are ringing for this user. `None` if
     /// nothing else is left.
-    pub fn without_followed<'a>(
+    pub fn without_ringing<'a>(
         &self,
         user: UserId,
         group: GroupId,
@@ -114,14 +114,14 @@ impl Rings {
 }
 
 impl Push {
-    pub(crate) async fn look_after_rings(self: &Arc<Self>) {
+    pub(crate) async fn dispatch_rings(self: &Arc<Self>) {
         let (mut waiting, mut running) = (self.rings.waiting.lock().await, JoinSet::new());
         while let Some(step) = waiting.recv().await {
             make_room(&mut running, RINGS).await;
             let push = Arc::clone(self);
             running.spawn(async move {
                 let done = match step {
-                    Step::Started(group, at, users) => push.tell_rung(group, at, users).await,
+                    Step::Started(group, at, users) => push.fan_out_ring(group, at, users).await,
                     Step::Rung(user, group, news) => push.ring(user, group, news).await,
                 };
                 if let Err(fault) = done {
@@ -133,7 +133,7 @@ impl Push {
 
     /// Asks the homes of `users` to ring their devices, unless the call of the message `seq` is
     /// over.
-    async fn tell_rung(
+    async fn fan_out_ring(
         &self,
         group: GroupId,
         (seq, time_ms): (u64, u64),
@@ -187,12 +187,12 @@ impl Push {
         if (person.quiet_time).is_some_and(|time| quiet::remaining(&time, now_ms).is_some()) {
             return Ok(());
         }
-        for _ in 0..COPY_WAIT.1 {
+        for _ in 0..REPLICA_WAIT.1 {
             // A replica can receive a group's rows later than its entries.
             if group_of(self.cluster_port.row(group, RowKey::Group).await?).seq >= seq {
                 break;
             }
-            sleep(COPY_WAIT.0).await;
+            sleep(REPLICA_WAIT.0).await;
         }
         let Some((call, ring)) = self.running_ring(user, group, seq).await? else {
             return Ok(());
@@ -219,7 +219,7 @@ impl Push {
         while since.elapsed() < Duration::from_millis(ring.left_ms.into())
             && !matches!(self.running_ring(user, group, seq).await, Ok(None))
         {
-            sleep(LOOK).await;
+            sleep(POLL_EVERY).await;
         }
         // Wait until the ordinary news about the call's message has arrived and been filtered out.
         sleep_until(since + 2 * GATHER).await;

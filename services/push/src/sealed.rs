@@ -33,7 +33,7 @@ const TAG_BYTES: usize = 12;
 /// less about the text.
 const PADDING: usize = 128;
 
-/// What a push service gets for a device.
+/// The content of one push to a device.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum Payload {
     /// An unencrypted notification, for a device without a key.

@@ -339,7 +339,7 @@ impl Services {
             .header("topic", notification.tag())
             .header("urgency", "high")
             .body(body);
-        ended(&service, self.web.send(request).await)
+        classify(&service, self.web.send(request).await)
     }
 }
 
@@ -360,12 +360,12 @@ fn refusal(error: &CallError) -> String {
 }
 
 /// Interprets the response of a push service for which 404 or 410 means that the device is gone.
-fn ended(service: &str, answer: Result<Answer, CallError>) -> Sent {
+fn classify(service: &str, answer: Result<Answer, CallError>) -> Sent {
     match answer {
         Ok(answer) if matches!(answer.status(), StatusCode::NOT_FOUND | StatusCode::GONE) => {
             Sent::Ended
         }
-        Ok(answer) => judged(service, answer.status(), answer.retry_after(), None),
+        Ok(answer) => triage(service, answer.status(), answer.retry_after(), None),
         Err(error) => unanswered(service, &error),
     }
 }
@@ -386,7 +386,7 @@ fn unanswered(service: &str, error: &CallError) -> Sent {
 }
 
 /// A response of a push service with its parsed body, which explains a refusal.
-struct Explained {
+struct JsonReply {
     status: StatusCode,
     /// The delay that `Retry-After` asks for.
     wait: Option<Duration>,
@@ -394,7 +394,7 @@ struct Explained {
     body: Value,
 }
 
-impl Explained {
+impl JsonReply {
     async fn read(answer: Answer) -> Self {
         Self {
             status: answer.status(),
@@ -406,7 +406,7 @@ impl Explained {
 
 /// Classifies a response by its status, once it is clear that the device is not gone. `wait` is the
 /// retry delay that the response asks for.
-fn judged(service: &str, status: StatusCode, wait: Option<Duration>, reason: Option<&str>) -> Sent {
+fn triage(service: &str, status: StatusCode, wait: Option<Duration>, reason: Option<&str>) -> Sent {
     let is_for_now = match status {
         StatusCode::REQUEST_TIMEOUT | StatusCode::TOO_MANY_REQUESTS => true,
         // Microsoft's service, which Edge uses on Windows, throttles with this status.

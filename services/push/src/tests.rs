@@ -13,7 +13,7 @@ use crate::{Push, PushOptions};
 use cluster::{Cluster, NOW_MS, State, group, user};
 
 /// The time of the only message of the first group. That of the second group is later.
-const FIRST_MS: u64 = NOW_MS - 60_000;
+const REWIND_MS: u64 = NOW_MS - 60_000;
 
 /// A leader whose user is in a session, so that notifications wait.
 fn leader(stored_ms: u64) -> (Arc<Push>, Arc<Cluster>) {
@@ -22,7 +22,7 @@ fn leader(stored_ms: u64) -> (Arc<Push>, Arc<Cluster>) {
         term: 1,
         stored_ms,
         applied_ms: stored_ms,
-        messages: BTreeMap::from([(group(1), FIRST_MS), (group(2), FIRST_MS + 1)]),
+        messages: BTreeMap::from([(group(1), REWIND_MS), (group(2), REWIND_MS + 1)]),
         ..State::default()
     };
     let (port, push_port) = (Arc::clone(&cluster), Arc::clone(&cluster));
@@ -44,56 +44,56 @@ fn report(time_ms: u64) -> Unseen {
 }
 
 /// Processes the user once, and returns what waits afterwards.
-async fn look_after(push: &Push, mut unseen: Unseen) -> Unseen {
+async fn process_user(push: &Push, mut unseen: Unseen) -> Unseen {
     unseen.is_stored = false;
-    push.look_after(user(), unseen).await;
+    push.process_user(user(), unseen).await;
     let later = Instant::now() + crate::unseen::KEEP;
     push.inbox.lock().take(later).unwrap().1
 }
 
 #[tokio::test]
 async fn a_repeated_report_does_not_stand_for_the_other_waiting_messages() {
-    let (push, _) = leader(FIRST_MS);
-    let unseen = look_after(&push, report(FIRST_MS)).await;
+    let (push, _) = leader(REWIND_MS);
+    let unseen = process_user(&push, report(REWIND_MS)).await;
     assert_eq!(unseen.conversations.len(), 2);
 }
 
 #[tokio::test]
 async fn a_leader_that_returns_reads_what_has_arrived_without_it() {
     let (push, cluster) = leader(0);
-    let unseen = look_after(&push, report(FIRST_MS)).await;
-    assert_eq!(cluster.0.lock().stored_ms, FIRST_MS);
-    let unseen = look_after(&push, unseen).await;
+    let unseen = process_user(&push, report(REWIND_MS)).await;
+    assert_eq!(cluster.0.lock().stored_ms, REWIND_MS);
+    let unseen = process_user(&push, unseen).await;
     assert_eq!(unseen.conversations.len(), 1, "one term needs no search");
     cluster.0.lock().term = 3;
-    assert_eq!(look_after(&push, unseen).await.conversations.len(), 2);
+    assert_eq!(process_user(&push, unseen).await.conversations.len(), 2);
 }
 
 #[tokio::test]
 async fn a_new_leader_applies_the_stored_wait_before_it_replaces_it() {
-    let (push, cluster) = leader(FIRST_MS);
+    let (push, cluster) = leader(REWIND_MS);
     cluster.0.lock().applied_ms = 0;
-    let unseen = look_after(&push, report(NOW_MS)).await;
+    let unseen = process_user(&push, report(NOW_MS)).await;
     assert_eq!(unseen.conversations.len(), 2);
-    assert_eq!(cluster.0.lock().stored_ms, FIRST_MS);
+    assert_eq!(cluster.0.lock().stored_ms, REWIND_MS);
 }
 
 #[tokio::test]
 async fn a_lagging_replica_is_read_again_although_another_group_has_news() {
-    let (push, cluster) = leader(FIRST_MS);
+    let (push, cluster) = leader(REWIND_MS);
     cluster.0.lock().lagging = Some(group(2));
-    let unseen = look_after(&push, Unseen::default()).await;
+    let unseen = process_user(&push, Unseen::default()).await;
     assert_eq!(unseen.conversations.len(), 1);
     cluster.0.lock().lagging = None;
-    assert_eq!(look_after(&push, unseen).await.conversations.len(), 2);
+    assert_eq!(process_user(&push, unseen).await.conversations.len(), 2);
 }
 
 #[tokio::test]
 async fn a_late_report_is_stored_although_the_search_is_incomplete() {
-    let (push, cluster) = leader(FIRST_MS + 1);
+    let (push, cluster) = leader(REWIND_MS + 1);
     cluster.0.lock().lagging = Some(group(2));
-    look_after(&push, report(FIRST_MS)).await;
-    assert_eq!(cluster.0.lock().stored_ms, FIRST_MS);
+    process_user(&push, report(REWIND_MS)).await;
+    assert_eq!(cluster.0.lock().stored_ms, REWIND_MS);
 }
 
 #[tokio::test]
@@ -102,11 +102,11 @@ async fn neither_a_second_task_nor_a_deposed_leader_stores_a_wait() {
         let (push, cluster) = leader(0);
         match is_deposed {
             true => cluster.0.lock().loses_term_at_read = true,
-            false => drop(push.looked_after.lock().insert(user())),
+            false => drop(push.users_in_flight.lock().insert(user())),
         }
-        let mut unseen = report(FIRST_MS);
+        let mut unseen = report(REWIND_MS);
         unseen.tickets.push(Arc::new(7));
-        assert_eq!(look_after(&push, unseen).await.tickets.len(), 1);
+        assert_eq!(process_user(&push, unseen).await.tickets.len(), 1);
         assert_eq!(cluster.0.lock().stored_ms, 0);
     }
 }

@@ -75,7 +75,7 @@ impl Conversation {
     /// `self` and `other`. An edit that mentions the user arrives under the seq of its message,
     /// which can be below `notified`, and still counts. Without a new mention, an earlier message
     /// that arrives late or again is covered.
-    fn first_news(&self, other: &Self) -> Option<u64> {
+    fn first_unnotified(&self, other: &Self) -> Option<u64> {
         let is_covered = |seq: u64, message: &NewMessage| {
             let has_new_mention = match other.messages.get(&seq) {
                 Some(known) => adds_mentions(message, known),
@@ -89,7 +89,7 @@ impl Conversation {
     }
 
     fn add(&mut self, newer: Self) {
-        let news = [self.first_news(&newer), newer.first_news(self)];
+        let news = [self.first_unnotified(&newer), newer.first_unnotified(self)];
         let before_news = news.into_iter().flatten().map(|seq| seq - 1);
         self.notified = before_news.fold(self.notified.max(newer.notified), u64::min);
         for (seq, message) in newer.messages {
@@ -233,7 +233,7 @@ impl Unseen {
 pub(crate) struct Inbox {
     /// Maximum number of users in memory. A further user evicts the one who is due last, who has
     /// usually been notified already.
-    most: usize,
+    max_users: usize,
     /// Number of users who were evicted while they still needed a notification.
     pub dropped: u64,
     people: BTreeMap<UserId, (Instant, Unseen)>,
@@ -241,9 +241,9 @@ pub(crate) struct Inbox {
 }
 
 impl Inbox {
-    pub fn new(most: usize) -> Self {
+    pub fn new(max_users: usize) -> Self {
         Self {
-            most,
+            max_users,
             ..Self::default()
         }
     }
@@ -310,7 +310,7 @@ impl Inbox {
     }
 
     fn make_room(&mut self) {
-        if self.people.len() >= self.most
+        if self.people.len() >= self.max_users
             && let Some((_, user)) = self.due.pop_last()
             && let Some((_, unseen)) = self.people.remove(&user)
         {

@@ -30,7 +30,7 @@ const TOKEN_LIFE: Duration = Duration::from_hours(12);
 const SERVICES: usize = 100;
 
 /// The inputs of the key derivation, which the sender and the browser both know.
-pub(crate) struct Agreed<'a> {
+pub(crate) struct KeyInputs<'a> {
     /// The result of the key agreement.
     pub shared: &'a [u8],
     /// The secret of the subscription.
@@ -57,7 +57,7 @@ fn expand<const N: usize>(key: &Prk, info: &[&[u8]]) -> Result<[u8; N], Unspecif
 
 /// Encrypts a text as RFC 8291 says, with the content encoding `aes128gcm` of RFC 8188.
 pub(crate) fn seal(
-    agreed: &Agreed<'_>,
+    agreed: &KeyInputs<'_>,
     salt: &[u8; 16],
     text: &[u8],
 ) -> Result<Vec<u8>, Unspecified> {
@@ -92,7 +92,7 @@ pub(crate) fn seal_for(browser: &WebPush, text: &[u8]) -> Result<Vec<u8>, Unspec
     let sender = key.compute_public_key()?;
     let peer = UnparsedPublicKey::new(&ECDH_P256, &browser.key);
     agree_ephemeral(key, &peer, |shared| {
-        let agreed = Agreed {
+        let agreed = KeyInputs {
             shared,
             secret: &browser.secret,
             browser: &browser.key,

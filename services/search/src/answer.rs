@@ -48,7 +48,7 @@ pub struct LocalSearch {
     nodes: Arc<dyn Nodes>,
     store: Arc<dyn Store>,
     /// Limits the number of concurrent searches of the index.
-    turns: Arc<Semaphore>,
+    permits: Arc<Semaphore>,
 }
 
 /// A parsed search request, without the groups to search.
@@ -86,7 +86,7 @@ impl LocalSearch {
             cluster_port,
             nodes,
             store,
-            turns: Arc::new(Semaphore::new(limits::search::AT_ONCE)),
+            permits: Arc::new(Semaphore::new(limits::search::AT_ONCE)),
         }
     }
 
@@ -112,7 +112,7 @@ impl LocalSearch {
         // reveal who writes.
         let coverage = self.indexer.committed_coverage().await;
         let coverage = coverage.ok_or(Code::Unavailable)?;
-        let turn = Arc::clone(&self.turns).acquire_owned();
+        let turn = Arc::clone(&self.permits).acquire_owned();
         let turn = tokio::time::timeout(limits::search::NODE_WAIT, turn).await;
         let turn = turn.map_err(|_| Code::Busy)?;
         let (this, shared) = (Arc::clone(&self), Arc::clone(&wanted));
@@ -197,7 +197,7 @@ impl LocalSearch {
                 continue;
             }
             let place = shard.place(group);
-            if !(shard.voters.contains(&me) || self.has_whole_copy(&place).map_err(failed)?) {
+            if !(shard.voters.contains(&me) || self.has_full_replica(&place).map_err(failed)?) {
                 answer.incomplete.push(searched.group);
                 continue;
             }
@@ -225,7 +225,7 @@ impl LocalSearch {
     }
 
     /// Whether this node, as a follower, has all entries and rows of the group.
-    fn has_whole_copy(&self, place: &Place) -> Result<bool, StoreError> {
+    fn has_full_replica(&self, place: &Place) -> Result<bool, StoreError> {
         let head = log::read_head(&place.keyspace(&*self.store), &place.group)?;
         Ok(head.is_some_and(|head| head.version > 0 && head.start.is_none()))
     }

@@ -191,7 +191,8 @@ impl Feed {
         // The list of groups has only the committed ones.
         self.writer.commit()?;
         for group in self.writer.index.groups()? {
-            if matches!(self.copy_of(group), Ok(None)) && self.writer.progress(group)?.is_some() {
+            if matches!(self.replica_of(group), Ok(None)) && self.writer.progress(group)?.is_some()
+            {
                 self.writer.delete_group(group)?;
             }
         }
@@ -247,7 +248,7 @@ impl Feed {
 
     /// Finds the place and head of a group in the indexed areas. During a move there may be two
     /// replicas; the one with the longer log is returned.
-    fn copy_of(&self, group: GroupId) -> Result<Option<(Place, Head)>, StoreError> {
+    fn replica_of(&self, group: GroupId) -> Result<Option<(Place, Head)>, StoreError> {
         let mut copies = Vec::new();
         for area in (self.areas.iter()).filter(|area| has_slot(area.slots, &group)) {
             let region = area.region;
@@ -261,7 +262,7 @@ impl Feed {
     /// group's head.
     fn catch_up(&mut self, group: GroupId) -> Result<bool, StepError> {
         let known = self.writer.progress(group)?;
-        let Some((place, head)) = self.copy_of(group)? else {
+        let Some((place, head)) = self.replica_of(group)? else {
             // A replica outside the indexed areas may be back inside in a moment, so its documents
             // stay. If not, a purge deletes them.
             if known.is_some() && log::copies_of(&*self.store, &group)?.is_empty() {

@@ -61,7 +61,7 @@ pub struct IndexStatus {
     /// Number of shards that the node indexes.
     pub shards: usize,
     pub messages: u64,
-    /// Size of the files.
+    /// Size of the index files, in bytes.
     pub bytes: u64,
 }
 

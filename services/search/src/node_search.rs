@@ -164,7 +164,7 @@ impl ClusterNodes {
     }
 
     /// Whether this node has all groups of the shard.
-    fn has_copy(&self, shard: &Shard) -> bool {
+    fn has_replica(&self, shard: &Shard) -> bool {
         if self.cluster.kept_slots(shard.id).is_some() {
             return true;
         }
@@ -218,7 +218,7 @@ impl ClusterNodes {
 
     fn areas(&self) -> Vec<Area> {
         let (placement, me) = (self.cluster.view.placement(), self.cluster.me());
-        let copies = placement.shards().filter(|shard| self.has_copy(shard));
+        let copies = placement.shards().filter(|shard| self.has_replica(shard));
         let indexed = copies.filter(|shard| self.indexing(shard).contains(&me));
         let area = |shard: &Shard| Area {
             region: shard.region,
@@ -244,7 +244,7 @@ impl Nodes for ClusterNodes {
     }
 
     fn may_answer(&self, shard: &Shard) -> bool {
-        self.has_copy(shard) && self.cluster.has_lease(shard.id)
+        self.has_replica(shard) && self.cluster.has_lease(shard.id)
     }
 
     fn has_moved(&self, shard: &Shard, group: &GroupId) -> Result<bool, Fault> {

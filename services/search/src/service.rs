@@ -82,7 +82,7 @@ struct Run<'a> {
     user: Option<UserId>,
     groups: Groups,
     /// Nodes that did not answer. The request does not wait for them again.
-    silent: BTreeSet<NodeId>,
+    unresponsive: BTreeSet<NodeId>,
     /// Groups that no node has searched completely.
     incomplete: BTreeSet<GroupId>,
     /// Whether the reader can read archived messages in these groups. No index covers those.
@@ -120,7 +120,7 @@ impl SearchService for ClusterSearch {
             request,
             user,
             groups,
-            silent: BTreeSet::new(),
+            unresponsive: BTreeSet::new(),
             incomplete: BTreeSet::new(),
             has_archive: false,
         };
@@ -170,7 +170,7 @@ impl ClusterSearch {
             let mut hidden = Vec::new();
             if let Some(user) = user {
                 let row = self.cluster_port.row(user.self_group(), RowKey::Own(group));
-                hidden = or_nothing(row.await)?.map(hidden_of).unwrap_or_default();
+                hidden = or_empty(row.await)?.map(hidden_of).unwrap_or_default();
             }
             return Ok(Groups::from([(group, hidden)]));
         };
@@ -210,7 +210,7 @@ impl ClusterSearch {
         let (own, mut after) = (user.self_group(), Bytes::new());
         loop {
             let page = (self.cluster_port).rows(own, Some(kind), after, limits::PAGE_ROWS);
-            let (rows, next) = or_nothing(page.await)?;
+            let (rows, next) = or_empty(page.await)?;
             for row in rows {
                 if let Ok(key) = RowKey::from_slice(&row.key) {
                     visit(key, row);
@@ -249,7 +249,7 @@ impl ClusterSearch {
 
 /// Turns `not_found` into an empty result, because a user's self group is created a moment after
 /// the user.
-fn or_nothing<T: Default>(read: Result<T, Fault>) -> Result<T, Fault> {
+fn or_empty<T: Default>(read: Result<T, Fault>) -> Result<T, Fault> {
     match read {
         Err(fault) if fault.code == Code::NotFound => Ok(T::default()),
         read => read,
@@ -275,7 +275,7 @@ impl Run<'_> {
             let mut moved = Vec::new();
             for ((node, groups), answer) in questions.into_iter().zip(answers) {
                 let Some(answer) = answer else {
-                    self.silent.insert(node);
+                    self.unresponsive.insert(node);
                     continue;
                 };
                 self.has_archive |= answer.archived;
@@ -326,7 +326,8 @@ impl Run<'_> {
             let nodes = nodes_of
                 .entry(home.id)
                 .or_insert_with(|| self.service.nodes.nearest_indexing(&home));
-            let is_new = |node: &&NodeId| !tried.contains(*node) && !self.silent.contains(*node);
+            let is_new =
+                |node: &&NodeId| !tried.contains(*node) && !self.unresponsive.contains(*node);
             if let Some(node) = nodes.iter().find(is_new) {
                 let searched = SearchedGroup {
                     group: group.to_bytes(),

@@ -139,11 +139,11 @@ impl SignIn {
         password: &str,
         client: Option<IpAddr>,
     ) -> Result<Proof, Refusal> {
-        let hash = self.hash_of_right_password(user, password, client).await?;
+        let hash = self.verify_password_of(user, password, client).await?;
         Ok(Proof::Password(hash))
     }
 
-    pub(crate) async fn hash_of_right_password(
+    pub(crate) async fn verify_password_of(
         &self,
         user: UserId,
         password: &str,
@@ -216,14 +216,14 @@ impl SignIn {
         });
         let created = self.change(user, create).await;
         created.map_err(Refusal::NameTaken.instead_of(Code::AlreadyExists))?;
-        self.name_person(user, PersonValue::default(), &new.nick)
+        self.set_display_name(user, PersonValue::default(), &new.nick)
             .await?;
         Ok(Proof::Password(hash))
     }
 
     /// Sets the name that others see, unless the person has chosen one or `nick` is empty. `held`
     /// is the person's current value.
-    pub(crate) async fn name_person(
+    pub(crate) async fn set_display_name(
         &self,
         user: UserId,
         held: PersonValue,

@@ -24,7 +24,7 @@ impl SignIn {
         let user = signed_in.user;
         check_not_last_owner(&*self.cluster_port, user).map_err(|_| Refusal::LastOwner)?;
         if signed_in.has_password && self.check_admits_password(user).is_ok() {
-            self.hash_of_right_password(user, password, client).await?;
+            self.verify_password_of(user, password, client).await?;
             return Ok(());
         }
         self.check_recent_sign_in(signed_in)

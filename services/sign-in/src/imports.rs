@@ -63,7 +63,7 @@ impl SignIn {
     pub async fn name_if_nameless(&self, user: UserId, nick: &str) -> Result<(), Fault> {
         let person = self.account(user, Source::Home).await?.person;
         match person.name.is_empty() {
-            true => self.name_person(user, person, nick).await,
+            true => self.set_display_name(user, person, nick).await,
             false => Ok(()),
         }
     }

@@ -22,7 +22,7 @@ use crate::guesses::Attempt;
 use crate::refusal::Refusal;
 use crate::state::{SignIn, Source};
 
-/// What people see of a group before they create an account.
+/// A valid invitation link: the group that it leads to, and the account that it creates.
 pub struct Invitation {
     pub group: GroupId,
     pub name: String,
@@ -133,7 +133,7 @@ impl SignIn {
     }
 
     /// Does the work of `use_invitation`, without its rate limit.
-    async fn enter<F: Future<Output = Result<(), Fault>>>(
+    async fn create_invited<F: Future<Output = Result<(), Fault>>>(
         &self,
         link: &str,
         new: &NewAccount,
@@ -176,7 +176,7 @@ impl SignIn {
     ) -> Result<bool, Refusal> {
         // The user who took the link's last use has its kind already.
         if !invitation.is_used_up {
-            self.give_kind(invitation, user).await?;
+            self.apply_invited_kind(invitation, user).await?;
         }
         let joined = self.join(invitation, user, nick).await;
         joined.map_err(Refusal::LinkEnded.instead_of(Code::NotFound))
@@ -184,7 +184,7 @@ impl SignIn {
 
     /// Gives the future account the invitation's kind and expiry time, so that it never has more
     /// rights than these allow.
-    async fn give_kind(&self, invitation: &Invitation, user: UserId) -> Result<(), Fault> {
+    async fn apply_invited_kind(&self, invitation: &Invitation, user: UserId) -> Result<(), Fault> {
         let cluster_port = &*self.cluster_port;
         if !kinds::are_in_use(cluster_port.placement().state()) {
             return Ok(());

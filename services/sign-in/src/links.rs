@@ -65,12 +65,12 @@ impl SignIn {
     /// # Errors
     /// [`Refusal::LinkEnded`], or when the home of its creator is unreachable.
     pub async fn check_owner_link(&self, link: &str) -> Result<(), Refusal> {
-        self.open_owner_link(link).await.map(drop)
+        self.valid_owner_link(link).await.map(drop)
     }
 
     /// Returns the stored owner's link if `link` is its secret, it is unused and unexpired, and its
     /// creator still has the right to issue it.
-    async fn open_owner_link(&self, link: &str) -> Result<OwnerLink, Refusal> {
+    async fn valid_owner_link(&self, link: &str) -> Result<OwnerLink, Refusal> {
         let secret = Secret::parse(link).ok_or(Refusal::LinkEnded)?;
         let now_ms = self.cluster_port.wall_ms();
         let held = self.cluster_port.placement().state().owner_link.clone();
@@ -93,10 +93,10 @@ impl SignIn {
         new: &NewAccount,
         client: Option<IpAddr>,
     ) -> Result<(UserId, Proof), Refusal> {
-        let link = self.open_owner_link(link).await?;
+        let link = self.valid_owner_link(link).await?;
         let user = self.resolve(ACCOUNT_REALM, &new.name).await?;
         let proof = if self.account(user, Source::Home).await?.exists() {
-            let checked = self.hash_of_right_password(user, &new.password, client);
+            let checked = self.verify_password_of(user, &new.password, client);
             match checked.await {
                 Err(Refusal::WrongPassword) => return Err(Refusal::NameTaken),
                 hash => Proof::Password(hash?),
@@ -155,12 +155,12 @@ impl SignIn {
     /// # Errors
     /// [`Refusal::LinkEnded`], or when the home of the account or of the creator is unreachable.
     pub async fn check_password_link(&self, link: &str) -> Result<String, Refusal> {
-        Ok(self.open_password_link(link).await?.2)
+        Ok(self.valid_password_link(link).await?.2)
     }
 
     /// Checks a password link of the form `USER.SECRET`. Returns the user, the secret and the
     /// account's sign-in name.
-    async fn open_password_link(&self, link: &str) -> Result<(UserId, Secret, String), Refusal> {
+    async fn valid_password_link(&self, link: &str) -> Result<(UserId, Secret, String), Refusal> {
         let (user, secret) = Secret::parse_with_user(link).ok_or(Refusal::LinkEnded)?;
         let account = self.account(user, Source::Home).await?;
         let credentials = account.credentials;
@@ -186,7 +186,7 @@ impl SignIn {
         link: &str,
         password: &str,
     ) -> Result<(UserId, Proof), Refusal> {
-        let (user, secret, name) = self.open_password_link(link).await?;
+        let (user, secret, name) = self.valid_password_link(link).await?;
         passwords::check_new(password, &name)?;
         let hash = self.hash(password).await?;
         let set = Change::SetPassword(SetPassword {

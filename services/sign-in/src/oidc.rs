@@ -131,7 +131,7 @@ impl Pending {
     }
 }
 
-/// What a provider sends back through the browser.
+/// The parameters of a provider's redirect back to the app (the authorization response).
 #[derive(Clone, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Callback {
@@ -175,7 +175,7 @@ pub struct Finished {
     pub grant: Option<ProviderGrant>,
 }
 
-/// Talks to the providers.
+/// The client for all OpenID Connect providers.
 pub struct Oidc {
     /// The outcomes of the most recent calls to the providers.
     pub log: ProviderLog,
@@ -220,7 +220,7 @@ impl Oidc {
 
     /// Returns `result` unchanged. If it is a failure of the provider or of its settings, logs it
     /// for operators.
-    fn noted<T>(
+    fn log_if_failed<T>(
         &self,
         provider: &Provider,
         now_ms: u64,
@@ -271,7 +271,7 @@ impl Oidc {
         let issuer = self.issuer(provider);
         let _permit = discovery::take_permit(&issuer.sign_ins)?;
         let discovered = issuer.current(&self.caller).await;
-        let discovered = self.noted(provider, pending.began_ms, discovered)?;
+        let discovered = self.log_if_failed(provider, pending.began_ms, discovered)?;
         let mut url = discovered.authorization.clone();
         let (mut scopes, mut prompts) = (provider.scopes.clone(), Vec::new());
         if pending.is_for_console || pending.is_to_attach {
@@ -363,7 +363,7 @@ impl Oidc {
             Ok((claims, person, sign_out_url, token))
         };
         let (claims, person, sign_out_url, refresh_token) =
-            self.noted(provider, now_ms, asked.await)?;
+            self.log_if_failed(provider, now_ms, asked.await)?;
         self.admit(provider, &person, now_ms)?;
         token::check_fresh(&claims, pending)?;
         let wants_token = providers::recheck_seconds(provider) > 0;
@@ -538,7 +538,7 @@ impl From<folkmoot_outgoing::CallError> for OidcError {
 pub fn check_sign_out_url(url: &str) -> Result<(), OidcError> {
     match url {
         "" | NO_SIGN_OUT => Ok(()),
-        url => discovery::secure("page for signing out", url).map(drop),
+        url => discovery::secure_url("page for signing out", url).map(drop),
     }
 }
 

@@ -28,7 +28,7 @@ const HASH_LEN: usize = 32;
 /// Maximum number of hashes that a node computes at the same time.
 const AT_ONCE: usize = 4;
 /// How long a request waits for a permit to compute a hash before it fails with `busy`.
-const TURN_WAIT: Duration = Duration::from_secs(5);
+const PERMIT_WAIT: Duration = Duration::from_secs(5);
 
 /// Computes the hashes of one node.
 pub(crate) struct Hasher(Arc<Semaphore>);
@@ -40,15 +40,15 @@ impl Hasher {
 
     /// The hash of a password in the PHC format.
     pub(crate) async fn hash(&self, password: &str, salt: [u8; SALT_LEN]) -> Result<String, Fault> {
-        let hash = self.compute(password, Recipe::today(salt)).await?;
+        let hash = self.compute(password, HashParams::current(salt)).await?;
         let (salt, hash) = (STANDARD_NO_PAD.encode(salt), STANDARD_NO_PAD.encode(hash));
         Ok(format!(
             "{PREFIX}m={MEMORY_KIB},t={PASSES},p=1${salt}${hash}"
         ))
     }
 
-    async fn compute(&self, password: &str, recipe: Recipe) -> Result<Vec<u8>, Fault> {
-        let turn = timeout(TURN_WAIT, Arc::clone(&self.0).acquire_owned()).await;
+    async fn compute(&self, password: &str, recipe: HashParams) -> Result<Vec<u8>, Fault> {
+        let turn = timeout(PERMIT_WAIT, Arc::clone(&self.0).acquire_owned()).await;
         let Ok(Ok(turn)) = turn else {
             let busy = Fault::new(Code::Busy, "too many people sign in now: try again");
             return Err(busy.retry_after(limits::BUSY_RETRY_MS));
@@ -69,8 +69,8 @@ impl Hasher {
     /// does not reveal which names exist.
     pub(crate) async fn verify(&self, password: &str, hash: &str) -> Result<bool, Fault> {
         let (recipe, expected) = match hash {
-            "" => (Recipe::today([0; SALT_LEN]), Vec::new()),
-            hash => Recipe::parse(hash).ok_or_else(|| {
+            "" => (HashParams::current([0; SALT_LEN]), Vec::new()),
+            hash => HashParams::parse(hash).ok_or_else(|| {
                 let detail = "this node cannot read the hash of the password: upgrade it, or make a password link";
                 Fault::new(Code::Internal, detail)
             })?,
@@ -82,7 +82,7 @@ impl Hasher {
 }
 
 /// The Argon2 parameters and the salt of a hash.
-struct Recipe {
+struct HashParams {
     memory_kib: u32,
     passes: u32,
     lanes: u32,
@@ -90,9 +90,9 @@ struct Recipe {
     length: usize,
 }
 
-impl Recipe {
+impl HashParams {
     /// The parameters that this build uses for new hashes.
-    fn today(salt: [u8; SALT_LEN]) -> Self {
+    fn current(salt: [u8; SALT_LEN]) -> Self {
         Self {
             memory_kib: MEMORY_KIB,
             passes: PASSES,

@@ -16,10 +16,10 @@ const TOPIC: &str = "laptop";
 const SILENCE_MS: u64 = 60_000;
 /// How long a code is valid, in milliseconds.
 const CODE_MS: u64 = 600_000;
-/// Maximum number of laptops that wait at a node. `OF_ADDRESS_MAX` is the maximum for one IP
+/// Maximum number of laptops that wait at a node. `PER_ADDRESS_MAX` is the maximum for one IP
 /// address. The node refuses further ones.
 const PENDING_MAX: usize = 10_000;
-const OF_ADDRESS_MAX: usize = 10;
+const PER_ADDRESS_MAX: usize = 10;
 const CODE_LEN: usize = 10;
 
 /// A computer that asks for an API key with `folkmoot login`.
@@ -90,7 +90,7 @@ impl PendingLogins {
         pending.retain(|_, (_, last_ms)| *last_ms + SILENCE_MS > now_ms);
         let neighbours = pending.values();
         let neighbours = neighbours.filter(|(other, _)| other.address == laptop.address);
-        if pending.len() >= PENDING_MAX || neighbours.count() >= OF_ADDRESS_MAX {
+        if pending.len() >= PENDING_MAX || neighbours.count() >= PER_ADDRESS_MAX {
             let detail = "too many laptops wait for a confirmation: try again in a minute";
             return Err(Fault::new(Code::TooManyRequests, detail).retry_after(SILENCE_MS));
         }

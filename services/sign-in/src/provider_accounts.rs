@@ -19,12 +19,12 @@ pub(crate) fn identity_of(provider: &Provider, person: &Person) -> ProviderIdent
         name: person.name.clone().unwrap_or_default(),
         user_name: person.user_name.clone(),
         email: person.email.clone(),
-        ..nameless(provider, &person.subject)
+        ..bare_identity(provider, &person.subject)
     }
 }
 
 /// The identity of the person whom a provider calls `sub`, without names or an e-mail address.
-fn nameless(provider: &Provider, sub: &str) -> ProviderIdentity {
+fn bare_identity(provider: &Provider, sub: &str) -> ProviderIdentity {
     ProviderIdentity {
         realm: providers::realm(provider).to_owned(),
         sub: sub.to_owned(),
@@ -98,7 +98,7 @@ impl SignIn {
         }
         let nick = text::clean_name(nick);
         let nick = text::cut(&nick, limits::NICK_MAX).trim_end();
-        self.name_person(user, account.person, nick).await?;
+        self.set_display_name(user, account.person, nick).await?;
         Ok(user)
     }
 
@@ -135,7 +135,7 @@ impl SignIn {
         // Takes the name from the provider only without a sign-in name: a person who has one has
         // entered their name here.
         if account.credentials.name.is_empty() {
-            self.name_person(user, account.person, &nick).await?;
+            self.set_display_name(user, account.person, &nick).await?;
         }
         if waits {
             let why = format!(
@@ -211,7 +211,7 @@ impl SignIn {
             provider: identity.provider.clone(),
         });
         self.change(user, Change::AttachIdentity(identity)).await?;
-        let entered = self.enter_identity(user, &realm, &sub).await;
+        let entered = self.index_identity(user, &realm, &sub).await;
         // Undoes the change: without the directory entry, the provider would show as attached but
         // lead to another account.
         if entered.is_err() {
@@ -221,7 +221,7 @@ impl SignIn {
     }
 
     /// Adds the directory entry that maps an identity to the account that has it.
-    async fn enter_identity(&self, user: UserId, realm: &str, sub: &str) -> Result<(), Fault> {
+    async fn index_identity(&self, user: UserId, realm: &str, sub: &str) -> Result<(), Fault> {
         let port = &*self.cluster_port;
         let entry = holder(port, realm, sub).await?;
         let directory = providers::directory_realm(realm);
@@ -246,7 +246,7 @@ impl SignIn {
             &self.account(user, Source::Home).await?.credentials,
             provider,
         );
-        self.link(user, nameless(provider, sub)).await?;
+        self.link(user, bare_identity(provider, sub)).await?;
         // Ends the sessions, because the one that attached the previous person holds that person's
         // refresh token.
         if held.is_some_and(|held| held.sub != sub) {

@@ -79,7 +79,7 @@ fn is_due(session: &AccountSession, provider: &Provider, now_ms: u64) -> bool {
 /// role from their groups ends too, because the loss of a group could no longer be noticed.
 /// `is_refused` says that the provider has just refused the person or their last token.
 /// `upgraded_ms` is when an upgrade turned rechecks on by default.
-fn ending_without_token(
+fn sessions_to_end(
     sessions: &[AccountSession],
     provider: &Provider,
     is_refused: bool,
@@ -110,7 +110,7 @@ fn is_overdue(sessions: &[AccountSession], provider: &Provider, now_ms: u64) -> 
 
 /// The grant with a session's refresh token, if the session is still running and the token belongs
 /// to the provider's current issuer and client.
-fn usable<'a>(
+fn usable_grant<'a>(
     session: &'a AccountSession,
     provider: &Provider,
     now_ms: u64,
@@ -181,7 +181,7 @@ impl SignIn {
         if !may_stay {
             let is_refused = answers.is_refused || is_in_doubt;
             let (all, ends_role) =
-                ending_without_token(&sessions, provider, is_refused, round.upgraded_ms, now_ms);
+                sessions_to_end(&sessions, provider, is_refused, round.upgraded_ms, now_ms);
             (ended, groups) = (all, ends_role.then(Vec::new));
         }
         let count = ended.len();
@@ -209,7 +209,7 @@ impl SignIn {
     ) -> Result<Answers, Fault> {
         let (now_ms, mut answers) = (self.cluster_port.wall_ms(), Answers::default());
         for session in sessions {
-            let Some(grant) = usable(session, provider, now_ms) else {
+            let Some(grant) = usable_grant(session, provider, now_ms) else {
                 continue;
             };
             let standing = match is_due(session, provider, now_ms) {

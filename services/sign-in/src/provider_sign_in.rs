@@ -117,7 +117,7 @@ impl SignIn {
     ) -> Result<Departure, Refusal> {
         let now_ms = self.cluster_port.wall_ms();
         let pending = Pending::new(name, is_for_console, &self.random(), now_ms);
-        self.leave(oidc, PURPOSE, &pending).await
+        self.begin_redirect(oidc, PURPOSE, &pending).await
     }
 
     /// Begins a sign-in at a provider that a person wants to attach to their account.
@@ -139,7 +139,8 @@ impl SignIn {
         self.check_may_attach(signed_in.user, name).await?;
         let mut pending = Pending::new(name, false, &self.random(), self.cluster_port.wall_ms());
         pending.is_to_attach = true;
-        self.leave(oidc, &for_attaching(signed_in), &pending).await
+        self.begin_redirect(oidc, &for_attaching(signed_in), &pending)
+            .await
     }
 
     /// Refuses to attach a provider if another one already rechecks this account. Otherwise a
@@ -166,7 +167,7 @@ impl SignIn {
 
     /// Builds the URL that sends the person to the provider, and seals `pending` for `purpose`. At
     /// Keycloak, the URL may lead to the first of two steps.
-    async fn leave(
+    async fn begin_redirect(
         &self,
         oidc: &Oidc,
         purpose: &str,
@@ -277,7 +278,7 @@ impl SignIn {
         self.link(signed_in.user, identity_of(&provider, person))
             .await?;
         if let Some(grant) = finished.grant
-            && let Err(fault) = self.give_token(signed_in, grant).await
+            && let Err(fault) = self.attach_grant(signed_in, grant).await
         {
             tracing::info!(%fault, user = %signed_in.user, "a person who has attached a provider must soon sign in there");
         }
@@ -286,7 +287,7 @@ impl SignIn {
 
     /// Adds the refresh token to the session in which a provider was attached. That session now
     /// depends on the provider, and with the token it lasts as long as one that began there.
-    async fn give_token(
+    async fn attach_grant(
         &self,
         signed_in: &SignedInUser,
         grant: ProviderGrant,

@@ -27,13 +27,13 @@ use crate::oidc::{Groups, Logout, Oidc, OidcError};
 use crate::{Refusal, Revocation, Round, SignIn, round_ms};
 
 /// Interval between checks of the settings and of the shards that this node leads.
-const LOOK: Duration = Duration::from_secs(1);
+const POLL_EVERY: Duration = Duration::from_secs(1);
 /// Maximum number of people of one shard about whom a node asks a provider concurrently.
 const AT_ONCE: usize = 4;
 /// How long a change of a role waits to arrive in this node's replica of the meta state.
-const COPY_WAIT: Duration = Duration::from_secs(2);
+const REPLICA_WAIT: Duration = Duration::from_secs(2);
 /// Pause before each attempt to complete a queued revocation.
-const ENDING_PAUSE: Duration = Duration::from_secs(5);
+const REVOCATION_PAUSE: Duration = Duration::from_secs(5);
 /// The topic of a request that names a provider. A node responds with the time at which that
 /// provider last confirmed a person to it, in milliseconds since 1970.
 const LAST_CONFIRMATION: &str = "last confirmation by a provider";
@@ -68,7 +68,7 @@ impl Searched {
     }
 }
 
-fn id(user: &str) -> Result<UserId, Fault> {
+fn parse_user(user: &str) -> Result<UserId, Fault> {
     user.parse().map_err(|_| Fault::from(Code::Invalid))
 }
 
@@ -104,7 +104,7 @@ impl Providers {
     pub async fn complete(self: Arc<Self>, revocation: Revocation) {
         let (what, searched) = (revocation.what(), Searched::default());
         loop {
-            sleep(ENDING_PAUSE).await;
+            sleep(REVOCATION_PAUSE).await;
             match self.attempt(&revocation, &searched).await {
                 Err(fault) if fault.code.temporary() => continue,
                 Err(fault) => {
@@ -127,7 +127,7 @@ impl Providers {
             // Changes only the account. The mark on the user's role in the meta shard is a separate
             // revocation.
             Revocation::Sessions { user, ids } => {
-                let (user, ids) = (id(user)?, ids.clone());
+                let (user, ids) = (parse_user(user)?, ids.clone());
                 sign_in
                     .change(user, Change::EndSessions(EndSessions { ids }))
                     .await
@@ -135,7 +135,7 @@ impl Providers {
             // The mark in the meta shard is retried separately. Otherwise, during an outage of that
             // shard, each retry would end the user's new sessions.
             Revocation::Everywhere { user } => {
-                let user = id(user)?;
+                let user = parse_user(user)?;
                 sign_out_at_home(port, user).await?;
                 sign_in.mark_all_ended(user).await;
                 Ok(())
@@ -144,17 +144,20 @@ impl Providers {
                 user,
                 hash,
                 with_consoles,
-            } => sign_in.end_by_cookie(id(user)?, hash, *with_consoles).await,
-            Revocation::SessionMarks { user, ids } => {
-                mark_sessions_ended(port, id(user)?, ids).await
+            } => {
+                let user = parse_user(user)?;
+                sign_in.end_by_cookie(user, hash, *with_consoles).await
             }
-            Revocation::SignOutMark { user } => mark_signed_out(port, id(user)?).await,
+            Revocation::SessionMarks { user, ids } => {
+                mark_sessions_ended(port, parse_user(user)?, ids).await
+            }
+            Revocation::SignOutMark { user } => mark_signed_out(port, parse_user(user)?).await,
             Revocation::Role {
                 user,
                 provider,
                 groups,
             } => {
-                let user = id(user)?;
+                let user = parse_user(user)?;
                 // These groups may be outdated by now, so they give no role.
                 match self.has_lost_a_group(user, provider, groups) {
                     true => self.claim_role(user, provider, Vec::new()).await,
@@ -166,7 +169,7 @@ impl Providers {
                 subject,
                 sub,
                 has_left,
-            } => self.keep_out(provider, subject, sub, *has_left).await,
+            } => self.revoke_refused(provider, subject, sub, *has_left).await,
             Revocation::Logout { provider, logout } => {
                 let placement = port.placement();
                 match providers::named(placement.state(), provider) {
@@ -227,7 +230,7 @@ impl Providers {
         let outcome = port.change_cluster(Op::ClaimRole(claim)).await?;
         let copied = port.placement_newer_than(outcome.version.saturating_sub(1));
         // The change is committed even if this node's replica takes longer to get it.
-        let _ = timeout(COPY_WAIT, copied).await;
+        let _ = timeout(REPLICA_WAIT, copied).await;
         let mut entry = Entry::new(Way::App, "role.claim").target(user.to_string());
         entry.old = json!({ "role": before.role });
         let role = record().unwrap_or_default().role;
@@ -283,7 +286,7 @@ impl Providers {
     /// Revokes the access of a person whose sign-in was refused. Their role always ends, because it
     /// needs proof of its group. Their sessions and team groups end only with `has_left`, that is,
     /// if the provider has listed their groups.
-    async fn keep_out(
+    async fn revoke_refused(
         self: &Arc<Self>,
         name: &str,
         subject: &str,
@@ -371,7 +374,7 @@ impl Providers {
         for shard in placement.shards().filter(|shard| !shard.unborn) {
             let ended = async {
                 for user in self
-                    .signed_in(shard, &provider.name, &logout.session)
+                    .users_with_session(shard, &provider.name, &logout.session)
                     .await?
                 {
                     sign_in.end_for_logout(user, provider, logout).await?;
@@ -385,7 +388,7 @@ impl Providers {
 
     /// The users of a shard who have a session from a provider. `session` is the hash of the
     /// provider's id of that session; empty: any.
-    async fn signed_in(
+    async fn users_with_session(
         &self,
         shard: &Shard,
         provider: &str,
@@ -429,7 +432,7 @@ impl Providers {
         // For each provider and shard: the task of the last round, and when it began.
         let mut last = BTreeMap::<(String, ShardId), (tokio::task::AbortHandle, u64)>::new();
         loop {
-            sleep_until(cluster.cluster_port.next_beat(LOOK)).await;
+            sleep_until(cluster.cluster_port.next_beat(POLL_EVERY)).await;
             while rounds.try_join_next().is_some() {}
             let (placement, now_ms) = (cluster.view.placement(), cluster.wall_ms());
             let state = placement.state();
@@ -463,7 +466,7 @@ impl Providers {
     /// Runs one round of rechecks for the provider `name`: of all people in `shard` who have a
     /// session or a role from it.
     async fn round(self: Arc<Self>, name: String, shard: Shard) {
-        let mut users = match self.signed_in(&shard, &name, "").await {
+        let mut users = match self.users_with_session(&shard, &name, "").await {
             Ok(users) => users,
             Err(fault) => {
                 tracing::warn!(%fault, shard = shard.id.0, "cannot list the people to ask a provider about");

@@ -27,7 +27,7 @@ use crate::url::PublicUrl;
 const TOKEN_MS: u64 = 3_600_000;
 /// How old a session's recorded time of last use may get before it is updated, in milliseconds.
 /// Each update costs a commit.
-const USE_EXACT_MS: u64 = 600_000;
+const LAST_USE_STEP_MS: u64 = 600_000;
 
 /// A person who is signed in.
 pub struct SignedInUser {
@@ -258,7 +258,7 @@ impl SignIn {
         // A session from before the provider was attached is not extended, or use would keep it
         // alive for ever.
         let predates_provider = signed_in.needs_provider && signed_in.session.provider.is_empty();
-        if signed_in.session.used_ms + USE_EXACT_MS < now_ms && !predates_provider {
+        if signed_in.session.used_ms + LAST_USE_STEP_MS < now_ms && !predates_provider {
             let sign_in = Arc::clone(self);
             // The token must not wait for an unreachable home. The next request for a token tries
             // again.
@@ -312,9 +312,9 @@ impl SignIn {
             key.user == user.to_bytes() && key.session != 0 && ids.contains(&key.session)
         });
         let names: Vec<String> = laptops.map(|key| key.name.clone()).collect();
-        let tokens = self.spare_tokens(user, &ids).await;
+        let tokens = self.revocable_tokens(user, &ids).await;
         let end = Change::EndSessions(EndSessions { ids: ids.clone() });
-        tokio::join!(self.change(user, end), self.mark_ended(user, ids)).0?;
+        tokio::join!(self.change(user, end), self.mark_ended_or_queue(user, ids)).0?;
         self.revoke(tokens);
         for name in names {
             // The API key has already ended with its session. Revoking it only informs nodes that
@@ -406,7 +406,7 @@ impl SignIn {
 
     /// Tells the meta shard that these sessions have ended. If that fails, the mark is queued, so
     /// that an outage there keeps nobody from signing out.
-    async fn mark_ended(&self, user: UserId, ids: Vec<u64>) {
+    async fn mark_ended_or_queue(&self, user: UserId, ids: Vec<u64>) {
         let marked = mark_sessions_ended(&*self.cluster_port, user, &ids).await;
         if marked.is_err() {
             let user = user.to_string();
@@ -429,9 +429,7 @@ impl SignIn {
     ) -> Result<(), Refusal> {
         passwords::check_new(new, &signed_in.name)?;
         let set = SetPassword {
-            former: self
-                .hash_of_right_password(signed_in.user, old, client)
-                .await?,
+            former: self.verify_password_of(signed_in.user, old, client).await?,
             password: self.hash(new).await?,
             kept_session: signed_in.session.id,
             ..SetPassword::default()

@@ -38,7 +38,7 @@ pub struct SignInOptions {
     pub may_invite_accounts: fn(&MetaState, UserId) -> bool,
 }
 
-/// The sign-in of one node.
+/// The service that manages accounts and sessions on one node.
 pub struct SignIn {
     pub(crate) cluster_port: Arc<dyn ClusterPort>,
     pub(crate) options: SignInOptions,
@@ -55,7 +55,7 @@ pub struct SignIn {
     pub(crate) revoker: OnceLock<Arc<Oidc>>,
 }
 
-/// Where an account is read.
+/// The replica from which an account is read.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Source {
     /// This node's replica, if it is current or if the home is unreachable.

@@ -21,7 +21,7 @@ const READ_WAIT: Duration = Duration::from_secs(1);
 /// The refresh tokens that can be revoked once the sessions `ids` have ended, without affecting
 /// other sessions. A provider may revoke more than the given token: Keycloak all of one browser,
 /// and Google, which names no browser, all of the person.
-fn spare(sessions: &[AccountSession], ids: &[u64]) -> Vec<ProviderGrant> {
+fn revocable(sessions: &[AccountSession], ids: &[u64]) -> Vec<ProviderGrant> {
     let (ending, staying): (Vec<_>, Vec<_>) =
         sessions.iter().partition(|held| ids.contains(&held.id));
     let spare = ending.into_iter().filter_map(|ends| {
@@ -43,7 +43,7 @@ impl SignIn {
     }
 
     /// The tokens to revoke after the end of these sessions.
-    pub(crate) async fn spare_tokens(&self, user: UserId, ids: &[u64]) -> Vec<ProviderGrant> {
+    pub(crate) async fn revocable_tokens(&self, user: UserId, ids: &[u64]) -> Vec<ProviderGrant> {
         let placement = self.cluster_port.placement();
         // A trial restore must not revoke tokens, because the original cluster still uses them.
         if placement.state().providers.is_empty() || restored::is_paused(placement.state()) {
@@ -51,7 +51,7 @@ impl SignIn {
         }
         let row = (self.cluster_port).row_at_home(user.self_group(), RowKey::Sessions);
         match timeout(READ_WAIT, row).await {
-            Ok(Ok(row)) => spare(&sessions_of(row).sessions, ids),
+            Ok(Ok(row)) => revocable(&sessions_of(row).sessions, ids),
             _ => Vec::new(),
         }
     }

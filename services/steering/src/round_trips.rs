@@ -31,12 +31,12 @@ pub struct Median {
 impl Median {
     /// Reads a median that another node sent; `None` if there is no such network or region.
     #[must_use]
-    pub fn from_wire(told: &NetworkMedian) -> Option<Self> {
+    pub fn from_wire(wire: &NetworkMedian) -> Option<Self> {
         Some(Self {
-            network: Network::from_number(told.network)?,
-            region: RegionId(told.region.try_into().ok()?),
-            ms: told.ms.try_into().ok()?,
-            is_certain: told.certain,
+            network: Network::from_number(wire.network)?,
+            region: RegionId(wire.region.try_into().ok()?),
+            ms: wire.ms.try_into().ok()?,
+            is_certain: wire.certain,
         })
     }
 }
@@ -54,21 +54,21 @@ impl From<Median> for NetworkMedian {
 
 /// The known round trips between one network and one region.
 #[derive(Debug, Clone, Copy, Default)]
-struct Way {
+struct Route {
     region: u16,
     /// The latest measurements of clients of this node.
     measured: [u16; SAMPLES],
     /// Number of valid values in `measured`, whose newest is the first.
     count: u8,
     /// The median that another node has sent, in milliseconds; 0: none.
-    told: u16,
-    told_is_certain: bool,
+    peer_ms: u16,
+    is_peer_certain: bool,
     /// Whether clients of this node have reported a measurement since the last
     /// [`RoundTrips::take_changed`].
     is_changed: bool,
 }
 
-impl Way {
+impl Route {
     fn measured(&mut self, ms: u16) {
         self.measured.rotate_right(1);
         self.measured[0] = ms;
@@ -79,9 +79,9 @@ impl Way {
     /// The median round trip that this node's clients measured. While they have reported too few,
     /// another node's median is used if it is certain.
     fn ms(&self) -> u16 {
-        let knows_better = self.told_is_certain && self.count < ENOUGH;
+        let knows_better = self.is_peer_certain && self.count < ENOUGH;
         if self.count == 0 || knows_better {
-            return self.told;
+            return self.peer_ms;
         }
         let mut sorted = self.measured;
         let sorted = &mut sorted[..usize::from(self.count)];
@@ -91,19 +91,19 @@ impl Way {
     }
 
     fn is_certain(&self) -> bool {
-        self.told_is_certain || self.count >= ENOUGH
+        self.is_peer_certain || self.count >= ENOUGH
     }
 }
 
-type Ways = Vec<Way>;
+type Routes = Vec<Route>;
 
 /// The median round trips of the networks from which clients reported most recently.
 ///
 /// Networks are kept in two generations. When the new one is full, it replaces the old one.
 #[derive(Debug)]
 pub struct RoundTrips {
-    new: HashMap<Network, Ways>,
-    old: HashMap<Network, Ways>,
+    new: HashMap<Network, Routes>,
+    old: HashMap<Network, Routes>,
     /// Maximum number of networks in one generation.
     most: usize,
 }
@@ -128,21 +128,21 @@ impl RoundTrips {
 
     /// Records a client's measurement. Returns false if it is implausible.
     pub fn measured(&mut self, network: Network, region: RegionId, ms: u32) -> bool {
-        let Some(ms) = possible(ms) else {
+        let Some(ms) = plausible_ms(ms) else {
             return false;
         };
-        self.way(network, region).measured(ms);
+        self.route(network, region).measured(ms);
         true
     }
 
     /// Records a median that another node sent. Returns false if it is implausible.
     pub fn told(&mut self, median: Median) -> bool {
-        let Some(ms) = possible(median.ms.into()) else {
+        let Some(ms) = plausible_ms(median.ms.into()) else {
             return false;
         };
-        let way = self.way(median.network, median.region);
-        if median.is_certain || !way.told_is_certain {
-            (way.told, way.told_is_certain) = (ms, median.is_certain);
+        let route = self.route(median.network, median.region);
+        if median.is_certain || !route.is_peer_certain {
+            (route.peer_ms, route.is_peer_certain) = (ms, median.is_certain);
         }
         true
     }
@@ -150,35 +150,35 @@ impl RoundTrips {
     /// The median round trip between a network and a region, in milliseconds.
     #[must_use]
     pub fn ms(&self, network: Network, region: RegionId) -> Option<u16> {
-        self.find(network, region).map(Way::ms)
+        self.find(network, region).map(Route::ms)
     }
 
     /// Whether enough clients of the network measured the way to the region.
     #[must_use]
     pub fn is_certain(&self, network: Network, region: RegionId) -> bool {
-        self.find(network, region).is_some_and(Way::is_certain)
+        self.find(network, region).is_some_and(Route::is_certain)
     }
 
-    fn find(&self, network: Network, region: RegionId) -> Option<&Way> {
-        let ways = self.new.get(&network).or_else(|| self.old.get(&network))?;
-        ways.iter().find(|way| way.region == region.0)
+    fn find(&self, network: Network, region: RegionId) -> Option<&Route> {
+        let routes = self.new.get(&network).or_else(|| self.old.get(&network))?;
+        routes.iter().find(|route| route.region == region.0)
     }
 
     /// Returns up to `most` medians that clients of this node have changed since the last call, for
     /// the other nodes. Any further ones are left for the next call.
     pub fn take_changed(&mut self, most: usize) -> Vec<Median> {
         let generations = self.new.iter_mut().chain(&mut self.old);
-        let ways =
-            generations.flat_map(|(network, ways)| ways.iter_mut().map(|way| (*network, way)));
-        let changed = ways.filter(|(_, way)| way.is_changed).take(most);
+        let routes = generations
+            .flat_map(|(network, routes)| routes.iter_mut().map(|route| (*network, route)));
+        let changed = routes.filter(|(_, route)| route.is_changed).take(most);
         changed
-            .map(|(network, way)| {
-                way.is_changed = false;
+            .map(|(network, route)| {
+                route.is_changed = false;
                 Median {
                     network,
-                    region: RegionId(way.region),
-                    ms: way.ms(),
-                    is_certain: way.count >= ENOUGH,
+                    region: RegionId(route.region),
+                    ms: route.ms(),
+                    is_certain: route.count >= ENOUGH,
                 }
             })
             .collect()
@@ -186,29 +186,29 @@ impl RoundTrips {
 
     /// Returns the round trips of a network and a region, creates them if needed, and marks both as
     /// recently used. This may evict others.
-    fn way(&mut self, network: Network, region: RegionId) -> &mut Way {
+    fn route(&mut self, network: Network, region: RegionId) -> &mut Route {
         if !self.new.contains_key(&network) {
             if self.new.len() >= self.most {
                 self.old = std::mem::take(&mut self.new);
             }
-            let ways = self.old.remove(&network).unwrap_or_default();
-            self.new.insert(network, ways);
+            let routes = self.old.remove(&network).unwrap_or_default();
+            self.new.insert(network, routes);
         }
-        let ways = self.new.entry(network).or_default();
-        let known = ways.iter().position(|way| way.region == region.0);
-        let mut way = known.map(|at| ways.remove(at)).unwrap_or_default();
-        way.region = region.0;
+        let routes = self.new.entry(network).or_default();
+        let known = routes.iter().position(|route| route.region == region.0);
+        let mut route = known.map(|at| routes.remove(at)).unwrap_or_default();
+        route.region = region.0;
         // Evicts the region that was updated longest ago, which is the first.
-        if ways.len() == REGIONS_MAX {
-            ways.remove(0);
+        if routes.len() == REGIONS_MAX {
+            routes.remove(0);
         }
-        ways.push_mut(way)
+        routes.push_mut(route)
     }
 }
 
 /// Validates a measured round trip, and raises it to at least one millisecond. Returns `None` if it
 /// is implausibly long.
-fn possible(ms: u32) -> Option<u16> {
+fn plausible_ms(ms: u32) -> Option<u16> {
     let is_possible = ms <= MS_MAX;
     is_possible.then(|| u16::try_from(ms.max(1)).ok()).flatten()
 }

@@ -96,8 +96,8 @@ impl Sender {
         }
         let (oldest_ms, mut has_sent) = (self.oldest_ms(since_ms), false);
         for (taken, key) in keys.iter().enumerate() {
-            let made = self.row_event(id, &group, *key, oldest_ms).await;
-            if let Some(event) = made.map_err(|why| NotTaken { taken, why })? {
+            let built = self.row_event(id, &group, *key, oldest_ms).await;
+            if let Some(event) = built.map_err(|why| NotTaken { taken, why })? {
                 let sent = self.send(&id, vec![event]).await;
                 sent.map_err(|NotTaken { why, .. }| NotTaken { taken, why })?;
                 has_sent = true;

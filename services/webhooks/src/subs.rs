@@ -35,7 +35,7 @@ const UNREACHABLE_FOR: Duration = Duration::from_secs(30);
 const OUTAGE_FOR: Duration = Duration::from_secs(5);
 
 #[derive(Clone)]
-enum Known {
+enum CachedSub {
     /// A cached `sub`, and the time from which the node reads it again. Only an erasure changes a
     /// user's `sub`.
     Sub(String, Instant),
@@ -66,7 +66,7 @@ struct Outage {
 /// Caches the `sub` of the users in recent events.
 pub(crate) struct Subs {
     store: Box<dyn SubStore>,
-    known: Mutex<BTreeMap<UserId, Known>>,
+    known: Mutex<BTreeMap<UserId, CachedSub>>,
     outages: Mutex<BTreeMap<RegionId, Outage>>,
 }
 
@@ -147,10 +147,10 @@ impl Subs {
         }
         let (known, now) = (self.known.lock().get(&user).cloned(), Instant::now());
         match known {
-            Some(Known::Sub(sub, until)) if now < until => ControlFlow::Break(Some(sub)),
-            Some(Known::Sub(sub, _)) => ControlFlow::Continue(Some(sub)),
-            Some(Known::MissingUntil(until)) if now < until => ControlFlow::Break(None),
-            Some(Known::NotAwaitedUntil(until)) if event_ms == 0 && now < until => {
+            Some(CachedSub::Sub(sub, until)) if now < until => ControlFlow::Break(Some(sub)),
+            Some(CachedSub::Sub(sub, _)) => ControlFlow::Continue(Some(sub)),
+            Some(CachedSub::MissingUntil(until)) if now < until => ControlFlow::Break(None),
+            Some(CachedSub::NotAwaitedUntil(until)) if event_ms == 0 && now < until => {
                 ControlFlow::Break(None)
             }
             _ => ControlFlow::Continue(None),
@@ -159,7 +159,7 @@ impl Subs {
 
     /// Reads a `sub` and caches it. Keeps the `former` one if the read fails.
     async fn read(&self, user: UserId, event_ms: u64, former: Option<String>) -> Option<String> {
-        let missing = |time| Known::MissingUntil(Instant::now() + time);
+        let missing = |time| CachedSub::MissingUntil(Instant::now() + time);
         let read = self.store.read(user, event_ms).await;
         if read.is_ok() {
             self.outages.lock().remove(&user.region());
@@ -172,11 +172,11 @@ impl Subs {
         let (sub, learned) = match read.or_else(|fault| former.map(Some).ok_or(fault)) {
             Ok(Some(sub)) => (
                 Some(sub.clone()),
-                Known::Sub(sub, Instant::now() + SUB_CACHED),
+                CachedSub::Sub(sub, Instant::now() + SUB_CACHED),
             ),
             Ok(None) if event_ms == 0 => (
                 None,
-                Known::NotAwaitedUntil(Instant::now() + NOT_STORED_FOR),
+                CachedSub::NotAwaitedUntil(Instant::now() + NOT_STORED_FOR),
             ),
             Ok(None) => (None, missing(NOT_STORED_FOR)),
             Err(_) => (None, missing(UNREACHABLE_FOR)),

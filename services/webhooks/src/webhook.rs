@@ -29,7 +29,7 @@ pub(crate) struct Webhook {
     url: Url,
     key: SigningKey,
     /// Limits the concurrent requests to `AT_ONCE`.
-    places: Semaphore,
+    permits: Semaphore,
 }
 
 impl Webhook {
@@ -45,7 +45,7 @@ impl Webhook {
             cluster_port: port,
             caller,
             hook: hook.id,
-            places: Semaphore::new(AT_ONCE),
+            permits: Semaphore::new(AT_ONCE),
         })
     }
 
@@ -74,7 +74,7 @@ impl Webhook {
 #[async_trait]
 impl Target for Webhook {
     async fn send(&self, _: &GroupId, id: &str, event: Value) -> Result<(), Fault> {
-        let place = self.places.acquire().await;
+        let place = self.permits.acquire().await;
         let body = event.to_string();
         let answer = self.caller.signed(&self.url, &self.key, id, body).await;
         drop(place);

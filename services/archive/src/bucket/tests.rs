@@ -33,7 +33,7 @@ async fn a_bucket_without_the_marker_gives_nothing_up_before_a_warning() {
     let objects = Objects::in_folder(folder.path()).unwrap();
     let [bucket, restarted] = ["aa", "aa"].map(|id| Bucket::new(objects.clone(), id));
     assert!(!bucket.may_give_up(7).await.unwrap());
-    bucket.note_doubt();
+    bucket.note_warning();
     assert!(bucket.may_give_up(7).await.unwrap());
     assert!(!restarted.may_give_up(7).await.unwrap());
     restarted.put_marker(7).await.unwrap();

@@ -34,7 +34,7 @@ async fn actions_leave_together_and_new_entries_wait_only_while_they_do() {
     }
     let takes = |_: Entry| ready(Ok::<(), Fault>(()));
     let refuses = |_: Entry| ready(Err::<(), Fault>(Code::Unavailable.into()));
-    let must_wait = || backlog.let_drain().now_or_never().is_none();
+    let must_wait = || backlog.wait_for_drain().now_or_never().is_none();
 
     assert_eq!(backlog.hand_over(takes).await, Ok(true));
     assert_eq!((backlog.count(), must_wait()), (20, true));

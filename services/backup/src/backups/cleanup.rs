@@ -38,7 +38,7 @@ impl Backups {
             {
                 let mut result = self.keep_series_last(repository).await;
                 if result.is_ok() {
-                    result = self.delete_needless(repository).await;
+                    result = self.delete_expired(repository).await;
                 }
                 failed_at = result.is_err().then_some(round.requests.all);
                 let is_done = result.is_ok() && settled_ms <= self.now_ms();
@@ -69,7 +69,7 @@ impl Backups {
         Ok(())
     }
 
-    async fn delete_needless(&self, repository: &Repository) -> anyhow::Result<()> {
+    async fn delete_expired(&self, repository: &Repository) -> anyhow::Result<()> {
         let weeks = delete_old(repository, self.now_ms()).await;
         let placement = self.node.cluster.view.placement();
         for node in FOUNDER.0..placement.state().next_node {

@@ -34,7 +34,7 @@ impl Backups {
         // A copy whose backup is off must not pause that of the other cluster.
         let copies = match settings.series {
             Some(_) => self.runs.renew(&place).await,
-            None => self.runs.look(&place).await,
+            None => self.runs.detect(&place).await,
         };
         let copies = copies.context("cannot read the backup")?;
         if let Some(copy) = copies.running.iter().min_by_key(|copy| copy.changed_ms) {

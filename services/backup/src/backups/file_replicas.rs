@@ -14,7 +14,7 @@ pub(super) struct Replicas<'a> {
     media: &'a Media,
     /// Whether this node reports the folder's lost files. Only one node does.
     reports_losses: bool,
-    has_left_work: AtomicBool,
+    has_delegated: AtomicBool,
 }
 
 impl<'a> Replicas<'a> {
@@ -22,21 +22,21 @@ impl<'a> Replicas<'a> {
         Self {
             media,
             reports_losses,
-            has_left_work: AtomicBool::new(false),
+            has_delegated: AtomicBool::new(false),
         }
     }
 
     /// Whether this node has skipped a file that the backup lacks, because another node will save
     /// it.
-    pub(super) fn has_left_work(&self) -> bool {
-        self.has_left_work.load(Ordering::Relaxed)
+    pub(super) fn has_delegated(&self) -> bool {
+        self.has_delegated.load(Ordering::Relaxed)
     }
 }
 
 impl OtherNodes for Replicas<'_> {
     fn will_save(&self, file: &ObjectId) -> bool {
         let will_save = self.media.is_saved_by_other(file);
-        self.has_left_work.fetch_or(will_save, Ordering::Relaxed);
+        self.has_delegated.fetch_or(will_save, Ordering::Relaxed);
         will_save
     }
 

@@ -12,11 +12,11 @@ use futures_util::future::join_all;
 use tokio::time::{Instant, sleep, sleep_until};
 
 use super::last_round::{SAVE_LOGS, WAIT};
-use super::{Backups, LOOK_EVERY, Progress, RETRY};
+use super::{Backups, POLL_EVERY, Progress, RETRY};
 
 /// How long a purge of the Raft log waits for a failing backup. After that, the purge proceeds and
 /// leaves a gap in the backup's log, because recalled texts must leave the disk.
-const PATIENCE: Duration = Duration::from_secs(3_600);
+const PURGE_DELAY_MAX: Duration = Duration::from_secs(3_600);
 /// The index of the first Raft entry, which need not wait for the backup: it has no command, and a
 /// change of voters may have to purge it.
 const FIRST_ENTRY: u64 = 1;
@@ -39,7 +39,7 @@ impl Backups {
     }
 
     /// Delays each purge of a Raft log until the shard's leader has backed up those entries, for at
-    /// most [`PATIENCE`]. Runs until it is dropped.
+    /// most [`PURGE_DELAY_MAX`]. Runs until it is dropped.
     pub(super) async fn keep_logs(&self) {
         let mut known: BTreeMap<ShardId, Weak<RaftShard>> = BTreeMap::new();
         let mut unsaved_since: BTreeMap<ShardId, Instant> = BTreeMap::new();
@@ -69,13 +69,13 @@ impl Backups {
             for (id, raft) in waiting {
                 has_failed = true;
                 let since = unsaved_since.entry(id).or_insert_with(Instant::now);
-                if since.elapsed() >= PATIENCE {
+                if since.elapsed() >= PURGE_DELAY_MAX {
                     raft.keep_log_after(Some(raft.status().last_applied));
                 }
             }
             match has_failed {
                 true => sleep(RETRY).await,
-                false => sleep_until(self.node.cluster.view.next_beat(LOOK_EVERY)).await,
+                false => sleep_until(self.node.cluster.view.next_beat(POLL_EVERY)).await,
             }
         }
     }

@@ -16,12 +16,12 @@ use crate::live::{HANDOVER, LEASE_MS, claimed_ms};
 use crate::repository::Repository;
 use crate::settings::Settings;
 
-/// Interval between checks of the claim, which take one request each. Together with [`LOOK_WAIT`],
+/// Interval between checks of the claim, which take one request each. Together with [`CHECK_WAIT`],
 /// it is shorter than the lease.
-const LOOK_EVERY: Duration = Duration::from_secs(5);
+const POLL_EVERY: Duration = Duration::from_secs(5);
 /// After this time without a response from the backup, the node serves anyway: a broken bucket must
 /// not stop the chat.
-const LOOK_WAIT: Duration = Duration::from_secs(3);
+const CHECK_WAIT: Duration = Duration::from_secs(3);
 /// Time for a node to learn that its cluster has moved the backup or gone live itself.
 const CATCH_UP: Duration = Duration::from_secs(2);
 /// Maximum age of a restored cluster's claim at which a replaced node still saves its last
@@ -34,7 +34,7 @@ impl Backups {
         let (node, opened) = (&self.node, &OnceCell::new());
         let own_ms = || live_since_ms(node.cluster.view.placement().state());
         let now_ms = || node.cluster.cluster_port.wall_ms();
-        let look = || async move {
+        let read_claim = || async move {
             let was_replaced = self.served.lock().is_replaced;
             let read = async {
                 let repository = opened.get_or_try_init(|| settings.open()).await.ok()?;
@@ -44,7 +44,7 @@ impl Backups {
             let found_ms = match was_replaced {
                 // A node that was replaced before its restart stays replaced, unless the backup
                 // responds and shows otherwise.
-                true => (timeout(LOOK_WAIT, read).await.ok().flatten()).unwrap_or(u64::MAX),
+                true => (timeout(CHECK_WAIT, read).await.ok().flatten()).unwrap_or(u64::MAX),
                 false => read.await?,
             };
             if found_ms > own_ms() {
@@ -61,7 +61,7 @@ impl Backups {
                 has_served |= end_ms > 0;
                 node.serving.set_lease(end_ms);
             };
-            let found_ms = renew_until_claimed(look, now_ms, set_lease).await;
+            let found_ms = renew_until_claimed(read_claim, now_ms, set_lease).await;
             // Wait and compare again: this node's settings may be outdated, and only a restart
             // undoes what follows.
             sleep(CATCH_UP).await;
@@ -105,7 +105,7 @@ impl Backups {
 /// Renews the lease until `look` returns the time of a newer claim. Then ends the lease, and
 /// returns that time.
 async fn renew_until_claimed<F: Future<Output = Option<u64>>>(
-    look: impl Fn() -> F,
+    read_claim: impl Fn() -> F,
     now_ms: impl Fn() -> u64,
     mut set_lease: impl FnMut(u64),
 ) -> u64 {
@@ -117,9 +117,9 @@ async fn renew_until_claimed<F: Future<Output = Option<u64>>>(
         let mut end_ms = waits_since_ms + LEASE_MS;
         // Run only one check at a time: on a folder that hangs, each further one would block
         // another thread.
-        let mut answer = pin!(look());
+        let mut answer = pin!(read_claim());
         let found = loop {
-            if let Ok(found) = timeout(LOOK_WAIT, &mut answer).await {
+            if let Ok(found) = timeout(CHECK_WAIT, &mut answer).await {
                 break found;
             }
             end_ms = std::mem::replace(&mut waits_since_ms, now_ms()) + LEASE_MS;
@@ -130,7 +130,7 @@ async fn renew_until_claimed<F: Future<Output = Option<u64>>>(
             return found_ms;
         }
         set_lease(end_ms);
-        sleep_until(began + LOOK_EVERY).await;
+        sleep_until(began + POLL_EVERY).await;
     }
 }
 
@@ -144,7 +144,7 @@ mod tests {
     /// `slept_ms` during it. The third one finds a claim.
     async fn leases(takes: Duration, slept_ms: u64) -> Vec<u64> {
         let (start, looks, slept) = (Instant::now(), &Cell::new(0), &Cell::new(0));
-        let look = || async move {
+        let read_claim = || async move {
             if looks.replace(looks.get() + 1) == 0 {
                 slept.set(slept_ms);
                 sleep(takes).await;
@@ -153,7 +153,8 @@ mod tests {
         };
         let now_ms = || u64::try_from(start.elapsed().as_millis()).unwrap() + slept.get();
         let mut ends = Vec::new();
-        let found_ms = renew_until_claimed(look, now_ms, |end_ms| ends.push(end_ms / 1_000)).await;
+        let found_ms =
+            renew_until_claimed(read_claim, now_ms, |end_ms| ends.push(end_ms / 1_000)).await;
         assert_eq!((found_ms, looks.get()), (7, 3));
         ends
     }

@@ -99,7 +99,7 @@ impl Credential {
     }
 
     /// The command that ends this credential. Repeating it changes nothing.
-    pub(super) fn ending(&self) -> Op {
+    pub(super) fn revocation(&self) -> Op {
         let change = match self.clone() {
             // Like every password link, this expired one also ends the sessions and the passkeys,
             // and pauses the providers: whoever had the old password may have added them.
@@ -162,7 +162,7 @@ impl Credential {
     }
 }
 
-fn of_account(account: CredentialsValue) -> Vec<Credential> {
+fn account_credentials(account: CredentialsValue) -> Vec<Credential> {
     let mut all = Vec::new();
     if !account.name.is_empty() {
         all.push(Credential::Password(match &account.link {
@@ -179,7 +179,7 @@ fn of_account(account: CredentialsValue) -> Vec<Credential> {
     all
 }
 
-/// Where a row is.
+/// The group and the key of a row.
 type Place = (GroupId, RowKey);
 
 /// Reads one of [`ROWS`]: its place, the number of its change, and its credentials.
@@ -188,7 +188,7 @@ fn parse(key: &[u8], value: &Bytes) -> Option<(Place, u64, Vec<Credential>)> {
     let place = place.filter(|(_, key)| ROWS.contains(key))?;
     let row: Row = decode_value(value.clone()).ok()?;
     let (change, all) = match row.value? {
-        row::Value::Credentials(account) => (account.change, of_account(account)),
+        row::Value::Credentials(account) => (account.change, account_credentials(account)),
         row::Value::Sessions(value) => {
             let ids = value.sessions.iter().map(|session| session.id);
             (value.change, ids.map(Credential::Session).collect())

@@ -3,7 +3,7 @@
 use folkmoot_object_store::Objects;
 use folkmoot_ports::media::RECORD;
 
-use super::{FileCopy, OtherNodes, copies, erase, leave_to_others, list, lost_files, mark_deleted};
+use super::{FileCopy, OtherNodes, copies, erase, list, lost_files, mark_deleted, omit_replicated};
 use crate::calendar::DAY_MS;
 use crate::cleanup::KEPT_MS;
 use crate::named_files::NamedFiles;
@@ -33,7 +33,7 @@ pub async fn accept_lost_originals(
     for original in &originals {
         gone.remove(&original.name);
     }
-    leave_to_others(media, others, folder, &mut gone).await?;
+    omit_replicated(media, others, folder, &mut gone).await?;
     let lost = lost_files(media, folder, &originals, &gone).await?;
     gone.retain(|name, copy| copy.is_unmarked() && lost.contains(name.trim_end_matches(RECORD)));
     for (name, copy) in &gone {

@@ -151,7 +151,7 @@ async fn a_look_does_not_disturb_the_other_cluster() {
     let machines = Machines::new();
     let original = machines.start("one", 1, 1);
     machines.renew(&original).await;
-    let copies = machines.start("copy", 1, 2).look(&machines.place()).await;
+    let copies = machines.start("copy", 1, 2).detect(&machines.place()).await;
     assert_eq!(copies.unwrap().running.len(), 1);
     assert_eq!(machines.renew(&original).await, ALONE);
 }

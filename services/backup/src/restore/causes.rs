@@ -10,7 +10,7 @@ use folkmoot_wire::{GroupId, ShardId};
 
 /// Whether the store already contains the causes of this command of `shard`: what other shards did
 /// before it.
-pub(super) fn is_caused(
+pub(super) fn has_causes(
     store: &dyn Read,
     placement: &Placement,
     shard: ShardId,

@@ -25,7 +25,7 @@ use crate::repository::Reader;
 /// in milliseconds. It applies when the operator has not chosen a time.
 const SILENT_LOSS_MS: u64 = 10 * 60_000;
 
-/// What an operator asks for.
+/// The operator's options for a restore.
 #[derive(Debug, Clone, Copy, Default)]
 pub struct Wanted {
     /// The time to restore. `None` means the last time at which the backup has all shards.
@@ -42,7 +42,7 @@ pub struct Wanted {
     pub compares_states: bool,
 }
 
-/// How one shard gets to the wanted time.
+/// The state and the log from which one shard is restored.
 #[derive(Default)]
 pub(super) struct ShardPlan {
     /// The saved state to start from. With `None`, the shard starts as it was created: empty, or
@@ -57,7 +57,7 @@ pub(super) struct ShardPlan {
     pub(super) state_bytes: u64,
 }
 
-/// What a restore will do.
+/// The time of a restore, and the objects of the backup that it loads.
 pub struct Plan {
     /// The result has what the cluster had committed up to this time.
     pub at_ms: u64,
@@ -160,7 +160,7 @@ impl Plan {
         };
         let is_chosen = wanted.at_ms.is_some() || wanted.accepts_loss;
         if !is_chosen && at_ms + SILENT_LOSS_MS < newest_ms {
-            planner.pass_lost_shards().await?;
+            planner.skip_lost_shards().await?;
         }
         let meta = planner.meta().await?;
         if !is_chosen && planner.at_ms + SILENT_LOSS_MS < newest_ms {
@@ -272,7 +272,7 @@ struct Planner<'a> {
 impl Planner<'_> {
     /// Moves the restore time forward, so that shards that were given up with their region do not
     /// limit it.
-    async fn pass_lost_shards(&mut self) -> anyhow::Result<()> {
+    async fn skip_lost_shards(&mut self) -> anyhow::Result<()> {
         let meta_objects = self.shards.get(&ShardId::META);
         let Some(meta_ms) = meta_objects.and_then(ShardObjects::end_ms) else {
             return Ok(());
@@ -385,7 +385,7 @@ impl Planner<'_> {
         if log.until_ms < self.at_ms {
             ensure!(
                 self.wanted.accepts_loss,
-                Lacking(too_short(id, objects, &log))
+                Lacking(describe_shortfall(id, objects, &log))
             );
             self.short_shards.push((id, log.until_ms));
         }
@@ -436,7 +436,7 @@ fn lacks_end(objects: &ShardObjects) -> bool {
     Some(objects.chain(after).last) < objects.last_index()
 }
 
-fn too_short(id: ShardId, objects: &ShardObjects, log: &Chain) -> String {
+fn describe_shortfall(id: ShardId, objects: &ShardObjects, log: &Chain) -> String {
     match objects.last_index() {
         None => format!(
             "shard {id}, with its groups and users, is missing in the backup: it was not saved yet, or its objects were deleted"

@@ -22,7 +22,7 @@ use folkmoot_wire::{NodeId, ShardId, Slot};
 use futures_util::TryStreamExt;
 use prost::Message;
 
-use super::causes::is_caused;
+use super::causes::has_causes;
 use super::plan::{Plan, ShardPlan};
 use crate::catalog::CLOCKS_DIFFER_MS;
 use crate::contents::{Batches, Point, digest_of_groups};
@@ -231,7 +231,7 @@ impl Replay<'_> {
         let before = tail.len();
         'batches: while let Some((at, batch)) = tail.front_mut() {
             for command in &batch.commands {
-                if !is_caused(&**self.store, &self.placement, shard.id, command)? {
+                if !has_causes(&**self.store, &self.placement, shard.id, command)? {
                     break 'batches;
                 }
             }

@@ -25,10 +25,10 @@ use super::one_node::hand_to_founder;
 use super::replay::{apply_batch, finish_split, open_machine};
 use crate::shard_writer::ranges_of;
 
-/// Bytes of a log that are read at once.
+/// Maximum size of one read from a Raft log, in bytes.
 const PART_BYTES: usize = 4 * 1024 * 1024;
 /// Limit for the scan of queued sign-outs, which is higher than the number that a node can hold.
-const ENDINGS_MAX: usize = 10_000;
+const REVOCATIONS_MAX: usize = 10_000;
 /// An index that no log reaches.
 const END: u64 = u64::MAX - 1;
 
@@ -178,7 +178,7 @@ impl Survivor {
             })?;
             machines.insert(shard.id, machine);
         }
-        self.copy_endings(&*store)?;
+        self.copy_revocations(&*store)?;
         let meta = hand_to_founder(&*store, (self.meta.clone(), 1), me, now_ms)?;
         store.close()?;
         Ok(meta)
@@ -186,11 +186,11 @@ impl Survivor {
 
     /// Copies the sign-outs that were queued until the cluster has a majority again, so that the
     /// new node completes them.
-    fn copy_endings(&self, store: &dyn Store) -> anyhow::Result<()> {
+    fn copy_revocations(&self, store: &dyn Store) -> anyhow::Result<()> {
         let ((from, to), mut batch) = (keys::node::all_queued_revocations(), Batch::new());
-        let endings = self
-            .state
-            .scan(Table::Node, &from, &to, ENDINGS_MAX, Direction::Forward)?;
+        let endings =
+            self.state
+                .scan(Table::Node, &from, &to, REVOCATIONS_MAX, Direction::Forward)?;
         for (key, ending) in endings {
             batch.put(Table::Node, key, ending);
         }

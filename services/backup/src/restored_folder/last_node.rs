@@ -22,7 +22,7 @@ use crate::kit::Kit;
 use crate::restore::Survivor;
 
 /// The folders with the node's uploaded files, and with the notes that some are withdrawn.
-const OF_FILES: [&str; 2] = ["media", "withdrawn"];
+const FILE_FOLDERS: [&str; 2] = ["media", "withdrawn"];
 /// What a media folder has besides finished files.
 const UNFINISHED: [&str; 2] = ["uploads", "cache"];
 
@@ -112,7 +112,7 @@ impl LastNode {
         let me = NodeId(self.identity.node);
         let mut meta = self.survivor.restore(&folder.store(), me, now_ms)?;
         place.assign(folder, &mut meta, &self.kit).await?;
-        for name in OF_FILES {
+        for name in FILE_FOLDERS {
             let from = self.folder.path().join(name);
             if from.exists() {
                 let copied = copy_files(&from, &folder.path().join(name));

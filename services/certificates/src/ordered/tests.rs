@@ -28,7 +28,7 @@ fn a_certificate_with_weeks_left_never_gives_way_to_one_with_fewer_names() {
     ] {
         let now = Duration::from_secs(day * 24 * 3600);
         let is_due = now >= kept.validity.renewal(None);
-        let answer = kept.gives_way_to(&names(passed), &plan, is_due, now);
+        let answer = kept.should_yield_to(&names(passed), &plan, is_due, now);
         assert_eq!(answer, gives_way, "{passed} on day {day}");
     }
 }

@@ -25,7 +25,7 @@ pub struct Limits {
     pub kept_since_ms: u64,
 }
 
-/// What becomes of guests. In a cluster without kinds of users, everybody can join every open group.
+/// How an import treats guests. Without kinds of users, everybody can join every open group.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Guests {
     /// Guests stay in their groups, and all groups are closed.
@@ -36,7 +36,7 @@ pub enum Guests {
     Promote,
 }
 
-/// What an archive contains.
+/// The numbers of people, groups and messages in an archive.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize)]
 pub struct Totals {
     pub people: usize,
@@ -64,7 +64,7 @@ struct Line {
 pub struct Draft {
     /// The system within which the ids of people and groups are unique.
     pub source: String,
-    /// What the archive has and the pack will not.
+    /// The content of the archive that the pack leaves out, by reason.
     pub skipped: Skipped,
     /// The fields that no converter has used. Kept separate from `skipped`, so that they do not
     /// displace its reasons from the report.

@@ -18,7 +18,7 @@ use crate::json::{self, first_text, list, text};
 
 /// Who can enter the public channels of a team.
 #[derive(Default)]
-struct Entrance {
+struct TeamAccess {
     is_open: bool,
     is_by_invitation: bool,
     people: BTreeSet<String>,
@@ -34,7 +34,7 @@ struct Reader<'a> {
     members: BTreeMap<String, Vec<Member>>,
     teams: BTreeSet<String>,
     /// Who can enter each team's public channels, by the team's name.
-    entrances: BTreeMap<String, Entrance>,
+    team_access: BTreeMap<String, TeamAccess>,
     /// The group position and the key of each post read so far.
     posts: BTreeSet<(usize, u64)>,
 }
@@ -52,7 +52,7 @@ pub(super) fn read(archive: &mut Archive, draft: &mut Draft) -> anyhow::Result<(
         groups: BTreeMap::new(),
         members: BTreeMap::new(),
         teams: BTreeSet::new(),
-        entrances: BTreeMap::new(),
+        team_access: BTreeMap::new(),
         posts: BTreeSet::new(),
     };
     let archive = reader.archive;
@@ -66,7 +66,7 @@ pub(super) fn read(archive: &mut Archive, draft: &mut Draft) -> anyhow::Result<(
     archive.read(&path, |file| {
         json::each_line(file, |line: Value| reader.read_content(&line))
     })?;
-    let mut open_teams = reader.entrances;
+    let mut open_teams = reader.team_access;
     open_teams.retain(|_, team| {
         !team.is_by_invitation && (team.is_open || reader.draft.is_everybody(&team.people))
     });
@@ -130,9 +130,9 @@ impl Reader<'_> {
         }
     }
 
-    fn entrance(&mut self, team: &Value) -> &mut Entrance {
+    fn entrance(&mut self, team: &Value) -> &mut TeamAccess {
         let name = text(&team["name"]).to_owned();
-        self.entrances.entry(name).or_default()
+        self.team_access.entry(name).or_default()
     }
 
     fn read_channel(&mut self, channel: &Value) -> anyhow::Result<()> {

@@ -23,7 +23,7 @@ use crate::archive::Archive;
 use crate::format::{Group, Member, Message, MessageKind, Person, Role, Rules};
 use crate::json::{self, first_text, list, text};
 use changes::Changes;
-use files::{Shown, attachment, external_link, missing_external, preview};
+use files::{SeenFiles, attachment, external_link, missing_external, preview};
 use names::{PRIVATE_CHANNEL, note_author, note_bot, with_all_names, with_names};
 use teams::Affiliation;
 
@@ -31,8 +31,8 @@ const ORGANIZATION: &str = "org_users.json";
 const CHANNELS: &str = "channels.json";
 const DIRECT: &str = "dms.json";
 /// The file that lists the direct chats with more than two people.
-const SEVERAL: &str = "mpims.json";
-const LISTS: [&str; 4] = [CHANNELS, "groups.json", SEVERAL, DIRECT];
+const GROUP_DMS: &str = "mpims.json";
+const LISTS: [&str; 4] = [CHANNELS, "groups.json", GROUP_DMS, DIRECT];
 /// Suffixes of the message subtypes that report a change, and contain nothing that somebody wrote.
 const EVENTS: [&str; 12] = [
     "_join",
@@ -86,7 +86,7 @@ pub(super) fn read(archive: &mut Archive, draft: &mut Draft) -> anyhow::Result<(
                     None => add_group(draft, kind, &about)?,
                 };
                 groups.insert(id_of(&about).to_owned(), group);
-                of_several.extend((kind == SEVERAL).then_some(group));
+                of_several.extend((kind == GROUP_DMS).then_some(group));
                 if !has_all {
                     close(&mut draft.groups[group].0);
                 }
@@ -276,7 +276,7 @@ fn add_group(draft: &mut Draft, kind: &str, about: &Value) -> anyhow::Result<usi
         members.push(Member::new(&creator.id, Role::Owner));
     }
     let posters = list(&about["properties"]["posting_restricted_to"]["type"]);
-    let is_channel = ![DIRECT, SEVERAL].contains(&kind);
+    let is_channel = ![DIRECT, GROUP_DMS].contains(&kind);
     let setting = |field: &str| match is_channel {
         true => text(&about[field]["value"]).to_owned(),
         false => String::new(),
@@ -359,7 +359,7 @@ fn read_days(
     for path in &days {
         each_record(archive, path, |item| changes.note(&item))?;
     }
-    let mut shown = Shown::default();
+    let mut shown = SeenFiles::default();
     for path in days {
         let fields = archive.read(&path, |file| {
             json::each_item(file, |item| {

@@ -51,7 +51,7 @@ pub(super) struct Exporter<'a, 'z> {
     /// they are copied only once.
     copied: BTreeMap<ObjectId, File>,
     /// The streamed messages whose records have their latest text.
-    whole: BTreeSet<(GroupId, u64)>,
+    streamed: BTreeSet<(GroupId, u64)>,
 }
 
 impl<'a, 'z> Exporter<'a, 'z> {
@@ -61,7 +61,7 @@ impl<'a, 'z> Exporter<'a, 'z> {
             zip,
             skipped: Skipped::default(),
             copied: BTreeMap::new(),
-            whole: BTreeSet::new(),
+            streamed: BTreeSet::new(),
         }
     }
 
@@ -116,7 +116,7 @@ impl<'a, 'z> Exporter<'a, 'z> {
         let mut entry = entry.clone();
         match (header.streaming(), header.kind()) {
             (Streaming::None, _) => {}
-            (_, Kind::Edit) if self.whole.contains(&(group, header.target)) => return Ok(None),
+            (_, Kind::Edit) if self.streamed.contains(&(group, header.target)) => return Ok(None),
             (_, Kind::Message) if !entry.is_erased() => {
                 let port = &*self.services.cluster_port;
                 let read = || StreamedMessage::read(port, group, header.seq, 0);
@@ -130,7 +130,7 @@ impl<'a, 'z> Exporter<'a, 'z> {
                         latest.content.attachments = first.attachments;
                     }
                     entry.body = latest.content.encode_to_vec().into();
-                    self.whole.insert((group, header.seq));
+                    self.streamed.insert((group, header.seq));
                 }
             }
             _ => {}

@@ -14,7 +14,7 @@ use folkmoot_wire::{Fault, GroupId, UserId};
 
 use super::Import;
 use super::log::{Log, by_import, settings};
-use super::people::{Resident, nick};
+use super::people::{MappedUser, nick};
 use crate::format::{Group, Member, Role};
 
 /// Maximum number of members in one command.
@@ -26,11 +26,11 @@ const PRIVATE: &str = "private";
 const CLOSED: &str = "closed";
 
 /// The members in the archive, those with the best claim to own the group first.
-pub(super) type Members<'a> = [(&'a Member, &'a Resident)];
+pub(super) type Members<'a> = [(&'a Member, &'a MappedUser)];
 /// The members in the cluster, with their nicks.
 pub(super) type Present = BTreeMap<UserId, (MemberAuthority, String)>;
 
-pub(super) fn nick_of((member, resident): &(&Member, &Resident)) -> String {
+pub(super) fn nick_of((member, resident): &(&Member, &MappedUser)) -> String {
     match member.nick.as_str() {
         "" => resident.nick.clone(),
         own => nick(own),
@@ -39,7 +39,7 @@ pub(super) fn nick_of((member, resident): &(&Member, &Resident)) -> String {
 
 /// Whether a member can be the group's owner. An owner sees everything, so a member from whom past
 /// messages are hidden cannot be one.
-pub(super) fn may_own(group: &Group, (member, resident): &(&Member, &Resident)) -> bool {
+pub(super) fn may_own(group: &Group, (member, resident): &(&Member, &MappedUser)) -> bool {
     let lowest = match group.guess_owner {
         true => Role::Member,
         false => Role::Owner,
@@ -113,7 +113,7 @@ impl fmt::Display for Step {
     }
 }
 
-fn closing_of(group: &Group) -> &'static str {
+fn closing_change(group: &Group) -> &'static str {
     if group.partly_open { CLOSED } else { PRIVATE }
 }
 
@@ -129,7 +129,7 @@ pub(super) fn steps(
     let closes = value.open && !group.open && !group.unknown_open && !log.is_opened_here;
     let mut steps = Vec::from_iter(closes.then_some(Step::Close));
     let is_before = |seq: u64, closing: &str| {
-        (closes && closing == closing_of(group)) || Some(seq) < log.seq_of_change(closing)
+        (closes && closing == closing_change(group)) || Some(seq) < log.seq_of_change(closing)
     };
     // If two people of the archive map to one user, the higher role counts.
     let listed = members
@@ -205,7 +205,7 @@ pub(super) fn revoke(
                     open: Some(false),
                     ..SettingsChange::default()
                 };
-                log.change(closing_of(group), log.latest_ms, settings(change))?;
+                log.change(closing_change(group), log.latest_ms, settings(change))?;
             }
             Step::Member {
                 user,

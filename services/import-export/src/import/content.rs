@@ -29,7 +29,7 @@ const CUT: &str = "\n\n… (cut: the message was too long)";
 const REDIRECTS: usize = 5;
 /// Maximum number of retries of a download from a server that limits its rate. Each waits at most
 /// [`PATIENCE`].
-const WAITS: u32 = 4;
+const RETRIES_MAX: u32 = 4;
 
 fn poll_in_words(question: &str, options: &[String]) -> String {
     format!("📊 {question}\n• {}", options.join("\n• "))
@@ -361,7 +361,7 @@ impl<'a> Contents<'a> {
                 StatusCode::SERVICE_UNAVAILABLE => answer.retry_after(),
                 _ => None,
             };
-            match pause.filter(|pause| waits < WAITS && *pause <= PATIENCE) {
+            match pause.filter(|pause| waits < RETRIES_MAX && *pause <= PATIENCE) {
                 Some(pause) => sleep(pause).await,
                 None => return Ok(answer),
             }

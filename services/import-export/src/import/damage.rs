@@ -2,7 +2,7 @@
 
 use crate::format::File;
 
-/// Bytes at the start of a file that [`judge`] needs.
+/// Number of bytes at the start of a file that [`judge`] needs.
 pub(super) const START: u64 = 256;
 /// Prefixes of the media types whose size may differ: Slack recompresses such files, or removes
 /// their metadata, and still reports the size of the upload.

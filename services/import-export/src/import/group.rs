@@ -14,7 +14,7 @@ use super::access::{self, Members, Step, add_members, may_own, nick_of};
 use super::content::Contents;
 use super::log::{Log, by_import, settings};
 use super::messages::Messages;
-use super::people::Resident;
+use super::people::MappedUser;
 use super::{Import, kept_since_ms, key, twins};
 use crate::format::{self, Group, Member, Message, Role, Rules};
 use crate::json;
@@ -172,7 +172,7 @@ fn members_of<'a>(
     import: &'a Import,
     group: &Group,
     records: &'a [Member],
-) -> Vec<(&'a Member, &'a Resident)> {
+) -> Vec<(&'a Member, &'a MappedUser)> {
     let members = records
         .iter()
         .filter_map(|member| Some((member, import.people.get(&member.person)?)));

@@ -40,7 +40,7 @@ pub(super) struct NewEntry {
 
 /// What the import remembers about an entry that is in the log.
 #[derive(Clone, Copy)]
-struct Known {
+struct IndexedEntry {
     seq: u64,
     time_ms: u64,
     /// The last 8 bytes of the sender's id.
@@ -50,7 +50,7 @@ struct Known {
 }
 
 /// The last 8 bytes as a number, or 0 if there are fewer.
-fn short(sender: &[u8]) -> u64 {
+fn last_8_bytes(sender: &[u8]) -> u64 {
     sender
         .last_chunk()
         .map_or(0, |end| u64::from_be_bytes(*end))
@@ -68,10 +68,10 @@ pub(super) struct Log<'a> {
     pub(super) imported_ms: u64,
     /// Retention has deleted the entries up to this time.
     pub(super) cut_ms: u64,
-    by_key: BTreeMap<u64, Known>,
+    by_key: BTreeMap<u64, IndexedEntry>,
     /// For each thread whose first message is missing, the key of its first reply, which takes that
     /// message's place.
-    pub(super) stand_ins: BTreeMap<u64, u64>,
+    pub(super) substitute_roots: BTreeMap<u64, u64>,
     recalled: BTreeSet<u64>,
     /// Messages that were edited or recalled: their seq, and the key of the newest such entry.
     changed: BTreeMap<u64, u64>,
@@ -112,7 +112,7 @@ impl<'a> Log<'a> {
             imported_ms: 0,
             cut_ms: 0,
             by_key: BTreeMap::new(),
-            stand_ins: BTreeMap::new(),
+            substitute_roots: BTreeMap::new(),
             recalled: BTreeSet::new(),
             changed: BTreeMap::new(),
             departed: BTreeSet::new(),
@@ -150,7 +150,7 @@ impl<'a> Log<'a> {
             known.fingerprint = ContentFingerprint::of_body(&entry.body);
         }
         if header.said_ms > 0 && header.device != 0 {
-            self.stand_ins.insert(header.device, key);
+            self.substitute_roots.insert(header.device, key);
         }
         match header.kind() {
             Kind::Recall => _ = self.recalled.insert(message),
@@ -176,10 +176,10 @@ impl<'a> Log<'a> {
         if self.by_key.len() >= GROUP_MESSAGES {
             bail!("the group has more than {GROUP_MESSAGES} messages");
         }
-        let sender = short(sender);
+        let sender = last_8_bytes(sender);
         self.by_key.insert(
             key,
-            Known {
+            IndexedEntry {
                 seq,
                 time_ms,
                 sender,
@@ -214,7 +214,7 @@ impl<'a> Log<'a> {
     pub(super) fn may_edit(&self, key: u64, sender: &[u8]) -> bool {
         let known = self.by_key.get(&key);
         known.is_some_and(|known| {
-            known.sender == short(sender) && !self.recalled.contains(&known.seq)
+            known.sender == last_8_bytes(sender) && !self.recalled.contains(&known.seq)
         })
     }
 
@@ -306,7 +306,7 @@ impl<'a> Log<'a> {
             }
             let history = AddHistory {
                 after: self.last,
-                entries: self.placed(&lacking)?,
+                entries: self.assign_seqs(&lacking)?,
                 ..AddHistory::default()
             };
             match self.propose(history) {
@@ -319,7 +319,7 @@ impl<'a> Log<'a> {
 
     /// Prepares `entries` to follow `self.last`: gives them ids, and turns the keys by which they
     /// refer to other entries into seqs.
-    fn placed(&self, entries: &[&NewEntry]) -> Result<Vec<PastEntry>, Fault> {
+    fn assign_seqs(&self, entries: &[&NewEntry]) -> Result<Vec<PastEntry>, Fault> {
         let port = &self.services.cluster_port;
         let keys = entries.iter().map(|entry| entry.key);
         let new: BTreeMap<u64, u64> = keys.zip(self.last + 1..).collect();
@@ -358,7 +358,7 @@ impl<'a> Log<'a> {
         let op = command::Op::ForApplication(ForApplication {
             append: Some(Append {
                 id: MessageId { hlc, node }.to_bytes(),
-                client_msg_id: ClientMsgId::new(hlc, short(&salt)).to_bytes(),
+                client_msg_id: ClientMsgId::new(hlc, last_8_bytes(&salt)).to_bytes(),
                 salt: Bytes::copy_from_slice(&salt),
                 subject: user.to_bytes(),
                 ..append

@@ -80,7 +80,7 @@ impl<'a, 'l> Messages<'a, 'l> {
     /// Returns the reason to skip a message from the part of the log that retention has deleted,
     /// even if the retention period is longer now. The message would go to the end of the log,
     /// where members who joined later would see it. Only a direct chat has no such members.
-    fn why_it_stays_deleted(&self, message: &Message) -> Option<&'static str> {
+    fn retention_conflict(&self, message: &Message) -> Option<&'static str> {
         match self.log.group.class() {
             _ if message.time_ms >= self.log.cut_ms => None,
             Class::Direct if self.import.bring_back => None,
@@ -140,7 +140,7 @@ impl<'a, 'l> Messages<'a, 'l> {
             self.import
                 .skip("message that is older than retention allows", "");
             return Ok(());
-        } else if let Some(reason) = self.why_it_stays_deleted(message) {
+        } else if let Some(reason) = self.retention_conflict(message) {
             self.import.skip(reason, "");
             return Ok(());
         } else {
@@ -182,11 +182,11 @@ impl<'a, 'l> Messages<'a, 'l> {
         }
         // A root that arrives after its replies becomes a reply in their thread.
         let named = key_if_any(&message.thread).unwrap_or(key);
-        let first = match self.log.stand_ins.get(&named) {
+        let first = match self.log.substitute_roots.get(&named) {
             Some(stand_in) => *stand_in,
             None if named == key || self.has(named) => named,
             None => {
-                self.log.stand_ins.insert(named, key);
+                self.log.substitute_roots.insert(named, key);
                 key
             }
         };

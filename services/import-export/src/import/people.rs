@@ -547,7 +547,7 @@ impl Plan {
 }
 
 /// A person of the pack, with the user who represents them in the cluster.
-pub(super) struct Resident {
+pub(super) struct MappedUser {
     pub(super) user: UserId,
     pub(super) nick: String,
     /// The person has left the source or cannot sign in, and is in no group.
@@ -559,14 +559,14 @@ pub(super) struct Resident {
 
 /// The people of the pack.
 pub(super) struct People {
-    by_id: BTreeMap<String, Resident>,
+    by_id: BTreeMap<String, MappedUser>,
     ids: BTreeMap<UserId, String>,
 }
 
 impl People {
     pub(super) fn new(plans: &[Plan]) -> Self {
         let residents = plans.iter().filter_map(|plan| {
-            let resident = Resident {
+            let resident = MappedUser {
                 user: plan.user?,
                 nick: nick(&plan.person.name),
                 is_former: plan.has_left || matches!(plan.identity, Identity::Former),
@@ -575,7 +575,7 @@ impl People {
             };
             Some((plan.person.id.clone(), resident))
         });
-        let by_id: BTreeMap<String, Resident> = residents.collect();
+        let by_id: BTreeMap<String, MappedUser> = residents.collect();
         let mut ids = BTreeMap::new();
         for (id, resident) in &by_id {
             if !resident.is_former || !ids.contains_key(&resident.user) {
@@ -587,11 +587,11 @@ impl People {
 
     /// Returns the person who is mapped to this user. If there are several, prefers one who has not
     /// left.
-    pub(super) fn of_user(&self, user: UserId) -> Option<&Resident> {
+    pub(super) fn of_user(&self, user: UserId) -> Option<&MappedUser> {
         self.get(self.ids.get(&user)?)
     }
 
-    pub(super) fn get(&self, id: &str) -> Option<&Resident> {
+    pub(super) fn get(&self, id: &str) -> Option<&MappedUser> {
         self.by_id.get(id)
     }
 

@@ -33,7 +33,7 @@ pub(super) fn moved(
     let mut settle = |posts: BTreeMap<String, Vec<Twin>>| {
         for (stem, twins) in posts {
             let mut taken = BTreeSet::new();
-            for (id, twin) in place(&stem, &twins, in_log).into_iter().zip(twins) {
+            for (id, twin) in match_ids(&stem, &twins, in_log).into_iter().zip(twins) {
                 if !taken.insert(id.clone()) {
                     import.skip("post with the time and author of a recalled one", &stem);
                 }
@@ -85,7 +85,7 @@ pub(super) fn moved(
 
 /// Returns for each twin the id that it has in the log, or will get there. `in_log` returns the
 /// fingerprint of the logged message with a given id.
-fn place(
+fn match_ids(
     stem: &str,
     twins: &[Twin],
     in_log: impl Fn(&str) -> Option<ContentFingerprint>,

@@ -163,7 +163,7 @@ pub async fn decide(
     let current = case.current(lookup).await;
     let (decision, ms) = check(&wanted, &allowed(case, &current, may_act_on_author))?;
     let now_ms = lookup.cluster.wall_ms();
-    let measures = Measures {
+    let enforcer = Enforcer {
         media,
         lookup,
         moderator,
@@ -171,10 +171,10 @@ pub async fn decide(
     };
     let until_ms = match decision {
         Decision::Mute => {
-            Box::pin(measures.end_of(decision, now_ms + ms.unwrap_or(DAY_MS))).await?
+            Box::pin(enforcer.sanction_end_ms(decision, now_ms + ms.unwrap_or(DAY_MS))).await?
         }
         Decision::Ban => {
-            Box::pin(measures.end_of(decision, ms.map_or(0, |ms| now_ms + ms))).await?
+            Box::pin(enforcer.sanction_end_ms(decision, ms.map_or(0, |ms| now_ms + ms))).await?
         }
         _ => 0,
     };
@@ -187,18 +187,18 @@ pub async fn decide(
         disables: decision == Decision::Disable || wanted.disable,
     };
     let since_ms = ms.map_or(0, |ms| now_ms.saturating_sub(ms));
-    Box::pin(measures.take(&verdict, since_ms)).await?;
+    Box::pin(enforcer.take(&verdict, since_ms)).await?;
     if wanted.items {
         Box::pin(removals::remove_items(lookup, case)).await?;
     }
     if wanted.dissolve {
-        Box::pin(removals::dissolve_groups(lookup, measures.author()?)).await?;
+        Box::pin(removals::dissolve_groups(lookup, enforcer.author()?)).await?;
     }
     if decision == Decision::RemoveAll {
         // Close the author's other cases first, so that they do not push this one out of the
         // author's history.
         let swept = Swept {
-            author: measures.author()?,
+            author: enforcer.author()?,
             since_ms,
             except: Some(case.subject),
         };
@@ -206,7 +206,7 @@ pub async fn decide(
             .close_cases(lookup.cluster, media, moderator, &verdict)
             .await;
     }
-    let open = note(lookup, case, &verdict, true).await?;
+    let open = record_verdict(lookup, case, &verdict, true).await?;
     Ok((decision, open))
 }
 
@@ -266,13 +266,13 @@ impl Swept {
                     if !self.closes(case) {
                         continue;
                     }
-                    let measures = Measures {
+                    let enforcer = Enforcer {
                         media,
                         lookup,
                         moderator,
                         case,
                     };
-                    closings.push(measures.close_swept(&removal, self.since_ms));
+                    closings.push(enforcer.close_swept(&removal, self.since_ms));
                 }
                 for fault in join_all(closings).await.into_iter().filter_map(Result::err) {
                     tracing::warn!(%fault, "a case of a swept author stays open");
@@ -296,7 +296,7 @@ impl Swept {
 
 /// Records the decision in each region that has the case, and with `tells_author` notifies the
 /// author. Returns whether the case stays open because it has changed meanwhile.
-async fn note(
+async fn record_verdict(
     lookup: &GroupLookup<'_>,
     case: &Case,
     verdict: &CaseVerdict,
@@ -331,14 +331,14 @@ async fn note(
 }
 
 /// Carries out a moderator's decisions in one case.
-pub(super) struct Measures<'a> {
+pub(super) struct Enforcer<'a> {
     pub media: Option<&'a dyn MediaService>,
     pub lookup: &'a GroupLookup<'a>,
     moderator: &'a Moderator,
     pub case: &'a Case,
 }
 
-impl Measures<'_> {
+impl Enforcer<'_> {
     pub fn port(&self) -> &dyn ClusterPort {
         &*self.lookup.cluster.cluster_port
     }
@@ -360,11 +360,11 @@ impl Measures<'_> {
         let (until_ms, reason) = (verdict.until_ms, String::new());
         match verdict.decision() {
             Decision::Mute => {
-                self.on_member(Kind::Mute, MuteBody { until_ms, reason })
+                self.append_sanction(Kind::Mute, MuteBody { until_ms, reason })
                     .await?;
             }
             Decision::Ban => {
-                self.on_member(Kind::Ban, BanBody { until_ms, reason })
+                self.append_sanction(Kind::Ban, BanBody { until_ms, reason })
                     .await?;
             }
             Decision::RemoveAll => {
@@ -401,11 +401,11 @@ impl Measures<'_> {
         for verdict in in_force(self.case) {
             let lifted = match verdict.decision() {
                 Decision::Mute => self.end_mute().await,
-                Decision::Ban => self.on_member(Kind::Unban, ()).await,
+                Decision::Ban => self.append_sanction(Kind::Unban, ()).await,
                 Decision::Freeze => self.set_frozen(false).await,
                 _ => self.set_disabled(false).await,
             };
-            unless(&[Code::Dissolved], lifted)?;
+            ignoring_codes(&[Code::Dissolved], lifted)?;
         }
         Ok(())
     }
@@ -424,7 +424,7 @@ impl Measures<'_> {
 
     /// Returns the time at which a new mute or ban ends; 0 means never. It never shortens the
     /// current one, which another case or an admin may have decided.
-    async fn end_of(&self, decision: Decision, wanted_ms: u64) -> Result<u64, Fault> {
+    async fn sanction_end_ms(&self, decision: Decision, wanted_ms: u64) -> Result<u64, Fault> {
         let authority = self.authority().await?;
         let present_ms = match decision {
             Decision::Mute => authority.muted_until_ms,
@@ -439,7 +439,7 @@ impl Measures<'_> {
     }
 
     async fn end_mute(&self) -> Result<(), Fault> {
-        match self.on_member(Kind::Mute, MuteBody::default()).await {
+        match self.append_sanction(Kind::Mute, MuteBody::default()).await {
             Err(fault) if fault.code == Code::Invalid => {}
             ended => return ended,
         }
@@ -451,7 +451,7 @@ impl Measures<'_> {
     }
 
     /// Appends an operator's entry about the author, such as a mute or a ban, to the case's group.
-    async fn on_member(&self, kind: Kind, body: impl Message) -> Result<(), Fault> {
+    async fn append_sanction(&self, kind: Kind, body: impl Message) -> Result<(), Fault> {
         let append = Append {
             subject: self.author()?.to_bytes(),
             ..Append::with_body(kind as i32, &body)
@@ -490,7 +490,7 @@ impl Measures<'_> {
             .any(|header| header.time_ms() >= since_ms);
         if is_swept {
             Box::pin(self.remove_message()).await?;
-            note(self.lookup, self.case, removal, false).await?;
+            record_verdict(self.lookup, self.case, removal, false).await?;
         }
         Ok(())
     }
@@ -514,7 +514,7 @@ impl Measures<'_> {
         ) {
             // The message has expired.
             (recalled, _) if stored.is_empty() => {
-                unless(&[Code::Dissolved, Code::TargetNotFound], recalled)?;
+                ignoring_codes(&[Code::Dissolved, Code::TargetNotFound], recalled)?;
             }
             // An ordinary recall works neither in a dissolved group nor on a notice.
             (Err(fault), Some(author))
@@ -542,7 +542,7 @@ impl Measures<'_> {
 }
 
 /// Treats errors with these codes as success, because they mean that nothing is left to do.
-fn unless(codes: &[Code], result: Result<(), Fault>) -> Result<(), Fault> {
+fn ignoring_codes(codes: &[Code], result: Result<(), Fault>) -> Result<(), Fault> {
     match result {
         Err(fault) if codes.contains(&fault.code) => Ok(()),
         result => result,

@@ -69,7 +69,7 @@ pub struct Current {
 
 /// Turns a temporary failure, from a region that does not answer, into `None`. The [`GroupLookup`]
 /// lists that region in `unreached`.
-pub(super) fn unless_silent<T>(read: Result<T, Fault>) -> Result<Option<T>, Fault> {
+pub(super) fn unless_unreachable<T>(read: Result<T, Fault>) -> Result<Option<T>, Fault> {
     match read {
         Err(fault) if fault.code.temporary() => Ok(None),
         read => read.map(Some),

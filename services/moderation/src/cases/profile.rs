@@ -9,9 +9,9 @@ use folkmoot_wire::proto::{PersonValue, SetDetails, SetPerson, row};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Fault, ObjectId};
 
-use super::decisions::Measures;
+use super::decisions::Enforcer;
 
-impl Measures<'_> {
+impl Enforcer<'_> {
     /// Clears the author's picture and status, and deletes the files of the current picture and of the
     /// reported ones. Otherwise the user could read them for another day, and so could anybody with one
     /// of the user's links. A file that a message uses, even a scheduled one, stays with that message.

@@ -55,7 +55,7 @@ pub async fn read(
     }
     let (mut all, mut counts, mut total) = (Vec::new(), Vec::new(), 0);
     for (record, read) in records.iter().zip(join_all(reads).await) {
-        let open = found::unless_silent(read)?.map(|(open, queued)| {
+        let open = found::unless_unreachable(read)?.map(|(open, queued)| {
             // The count must not give away a case about the moderator.
             let hidden = queued
                 .iter()

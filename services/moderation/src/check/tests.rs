@@ -95,7 +95,7 @@ async fn an_unusable_answer_is_none_and_starts_no_pause() {
         let calls = checker.calls.range(..);
         assert!(calls[0].1.error.contains(error), "{calls:?}");
         assert_eq!(checker.unanswered.load(Ordering::Relaxed), 2);
-        assert_eq!(checker.breaker.lock().silent_calls, 0);
+        assert_eq!(checker.breaker.lock().failed_calls, 0);
     }
 }
 

@@ -4,7 +4,7 @@ use super::*;
 fn the_tables_agree_with_the_rules() {
     for letter in '\0'..='\u{ffff}' {
         assert!(!is_common(letter) || letter.is_alphanumeric(), "{letter}");
-        if lone_form(&COMMON_FORMS, letter).is_some() {
+        if char_form(&COMMON_FORMS, letter).is_some() {
             let text = format!("É{letter}{letter}가{letter} {letter}\u{200b}\u{3099}");
             assert_eq!(
                 compared_form(&text),

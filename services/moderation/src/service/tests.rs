@@ -16,7 +16,7 @@ fn a_cipher_exempts_only_the_messages_of_encrypted_conversations() {
     };
     let encrypted = GroupId::new_encrypted(RegionId(1), Slot(1), [1; 11]);
     let normal = GroupId::new(RegionId(1), Slot(1), [1; 11]);
-    assert!(!rules.concern(encrypted, &append(Kind::Message)));
-    assert!(rules.concern(encrypted, &append(Kind::Rename)));
-    assert!(rules.concern(normal, &append(Kind::Message)));
+    assert!(!rules.need_review(encrypted, &append(Kind::Message)));
+    assert!(rules.need_review(encrypted, &append(Kind::Rename)));
+    assert!(rules.need_review(normal, &append(Kind::Message)));
 }

@@ -76,7 +76,7 @@ fn in_the_largest_groups_a_mention_notifies_no_other_member() {
 }
 
 /// Whether a case notifies, after the home of the group and that of the user have decided.
-fn notifies(case: &Value, usual: &Value, mutes_for_now: bool) -> bool {
+fn notifies(case: &Value, usual: &Value, is_muted: bool) -> bool {
     let field = |name: &str| case.get(name).unwrap_or(&usual[name]);
     let text = |name: &str| field(name).as_str().expect("a text");
     let is_muted = field("muted").as_bool().expect("true or false");
@@ -106,7 +106,7 @@ fn notifies(case: &Value, usual: &Value, mutes_for_now: bool) -> bool {
     let member = MemberValue {
         authority: None,
         self_: Some(MemberSelf {
-            muted: is_muted && !mutes_for_now,
+            muted: is_muted && !is_muted,
             notify: notify as i32,
             ..MemberSelf::default()
         }),
@@ -139,8 +139,8 @@ fn notifies(case: &Value, usual: &Value, mutes_for_now: bool) -> bool {
         mentions_all,
         ..Message::default()
     };
-    let choices = OwnChoices {
-        mutes_for_now: is_muted && mutes_for_now,
+    let choices = PrivateSettings {
+        is_muted: is_muted && is_muted,
         blocks_sender,
     };
     let messages = [message];
@@ -155,8 +155,8 @@ fn the_server_notifies_as_the_web_client_does() {
     let cases = vectors["cases"].as_array().expect("a list");
     assert!(!cases.is_empty());
     for case in cases {
-        for mutes_for_now in [false, true] {
-            let notifies = notifies(case, &vectors["usual"], mutes_for_now);
+        for is_muted in [false, true] {
+            let notifies = notifies(case, &vectors["usual"], is_muted);
             assert_eq!(case["notifies"], notifies, "{}", case["name"]);
         }
     }

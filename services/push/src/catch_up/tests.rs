@@ -68,8 +68,8 @@ fn only_a_replica_without_a_recent_entry_is_compared_with_its_home() {
         }),
         ..ReadState::default()
     };
-    assert_eq!(old_head(&state, 50_000 + RECENT_MS), None);
-    assert_eq!(old_head(&state, 50_001 + RECENT_MS), Some(7));
+    assert_eq!(idle_head(&state, 50_000 + RECENT_MS), None);
+    assert_eq!(idle_head(&state, 50_001 + RECENT_MS), Some(7));
     // The replica does not have the group yet.
-    assert_eq!(old_head(&ReadState::default(), 50_000), Some(0));
+    assert_eq!(idle_head(&ReadState::default(), 50_000), Some(0));
 }

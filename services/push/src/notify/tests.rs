@@ -4,7 +4,7 @@ use super::*;
 fn the_pauses_grow_and_end_after_a_day() {
     let start = Instant::now();
     let (mut now, mut failure, mut attempts) = (start, None, 0);
-    while let Some(next) = failed(&Sent::Later(None), failure, now, u64::MAX) {
+    while let Some(next) = next_failure(&Sent::Later(None), failure, now, u64::MAX) {
         assert!(next.again > now && next.again <= now + PAUSE.1);
         (now, failure, attempts) = (next.again, Some(next), attempts + 1);
     }
@@ -16,14 +16,14 @@ fn the_pauses_grow_and_end_after_a_day() {
 fn a_service_decides_about_the_pause() {
     let now = Instant::now();
     let wait = Duration::from_mins(10);
-    let failure = failed(&Sent::Later(Some(wait)), None, now, 0).expect("later");
+    let failure = next_failure(&Sent::Later(Some(wait)), None, now, 0).expect("later");
     assert_eq!(failure.again, now + wait);
-    let other = failed(&Sent::Later(Some(wait)), None, now, 7).expect("later");
+    let other = next_failure(&Sent::Later(Some(wait)), None, now, 7).expect("later");
     assert!(other.again > failure.again, "not all devices at once");
     let never = Sent::Later(Some(Duration::MAX));
-    assert_eq!(failed(&never, None, now, 7), None);
-    assert_eq!(failed(&Sent::Done, Some(failure), now, 7), None);
-    assert_eq!(failed(&Sent::Ended, None, now, 7), None);
+    assert_eq!(next_failure(&never, None, now, 7), None);
+    assert_eq!(next_failure(&Sent::Done, Some(failure), now, 7), None);
+    assert_eq!(next_failure(&Sent::Ended, None, now, 7), None);
 }
 
 #[test]

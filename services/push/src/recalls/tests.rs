@@ -27,7 +27,7 @@ fn only_a_device_that_still_shows_the_text_gets_a_push() {
     assert_eq!(texts.due(now), []);
 
     texts.sent(user, 3, &showing(Some(7)), now);
-    let failure = failed(&Sent::Later(None), None, now, 7).expect("another attempt");
+    let failure = next_failure(&Sent::Later(None), None, now, 7).expect("another attempt");
     for (place, text) in &due {
         texts.try_again(place, text, failure);
     }

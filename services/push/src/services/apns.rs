@@ -11,7 +11,7 @@ use ring::rand::SystemRandom;
 use ring::signature::{ECDSA_P256_SHA256_FIXED_SIGNING, EcdsaKeyPair};
 use serde_json::{Value, json};
 
-use super::{DEADLINE, Explained, Sent, SettingsError, judged};
+use super::{DEADLINE, JsonReply, Sent, SettingsError, triage};
 use crate::sealed::Payload;
 use crate::token::{key_of, signed};
 
@@ -184,7 +184,7 @@ impl Apns {
         (device, app): (Token<'_>, &str),
         payload: &Payload,
         now: u64,
-    ) -> Option<Explained> {
+    ) -> Option<JsonReply> {
         let (device, topic, aps, headers) = match device {
             Token::Alert(token) => (token, app.to_owned(), aps(payload), headers(payload, now)),
             Token::Voip(token) => (
@@ -213,7 +213,7 @@ impl Apns {
             request = request.header(name, value);
         }
         match request.send().await {
-            Ok(answer) => Some(Explained::read(answer.into()).await),
+            Ok(answer) => Some(JsonReply::read(answer.into()).await),
             Err(error) => {
                 let error = Error::without_url(error);
                 tracing::info!(%error, "APNs did not answer: trying again later");
@@ -310,7 +310,7 @@ fn voip_headers(ring: &Payload, now: u64) -> Vec<(&'static str, String)> {
     ]
 }
 
-pub(super) fn outcome(answer: &Explained) -> Sent {
+pub(super) fn outcome(answer: &JsonReply) -> Sent {
     match (answer.status, answer.body["reason"].as_str()) {
         (StatusCode::GONE, _)
         | (StatusCode::BAD_REQUEST, Some("BadDeviceToken" | "DeviceTokenNotForTopic")) => {
@@ -322,7 +322,7 @@ pub(super) fn outcome(answer: &Explained) -> Sent {
             tracing::info!(reason, "APNs refused a notification: trying again later");
             Sent::Later(answer.wait)
         }
-        (status, reason) => judged(NAME, status, answer.wait, reason),
+        (status, reason) => triage(NAME, status, answer.wait, reason),
     }
 }
 

@@ -11,7 +11,7 @@ use serde::Deserialize;
 use serde_json::{Map, Value, json};
 use tokio::sync::Mutex;
 
-use super::{DEADLINE, Explained, Sent, SettingsError, apns, judged, unanswered};
+use super::{DEADLINE, JsonReply, Sent, SettingsError, apns, triage, unanswered};
 use crate::sealed::Payload;
 use crate::token::{key_of, signed};
 
@@ -26,7 +26,7 @@ const MARGIN: u64 = 300;
 /// The retry delay after a 429 response, unless FCM names one.
 const TOO_MANY: Duration = Duration::from_mins(1);
 
-/// What the file of a service account contains, as far as it is needed.
+/// The needed fields of a service account's key file.
 #[derive(Deserialize)]
 struct Account {
     project_id: String,
@@ -51,7 +51,7 @@ struct Token {
 
 pub(super) struct Fcm {
     url: Url,
-    /// Where the service account gets its tokens.
+    /// The OAuth endpoint that issues the service account's access tokens.
     sign_in: Url,
     account: Account,
     key: RsaKeyPair,
@@ -108,7 +108,7 @@ impl Fcm {
             .header(CONTENT_TYPE, "application/x-www-form-urlencoded")
             .body(format!("grant_type={GRANT}&assertion={assertion}"));
         let answer = match self.caller.send(request).await {
-            Ok(answer) => Some(Explained::read(answer).await),
+            Ok(answer) => Some(JsonReply::read(answer).await),
             Err(_) => None,
         };
         let granted = answer.as_ref().filter(|answer| answer.status.is_success());
@@ -138,7 +138,7 @@ impl Fcm {
             .header(CONTENT_TYPE, "application/json")
             .body(message.to_string());
         let answer = match self.caller.send(request).await {
-            Ok(answer) => Explained::read(answer).await,
+            Ok(answer) => JsonReply::read(answer).await,
             Err(error) => return unanswered(NAME, &error),
         };
         if refuses_sign_in(&answer) {
@@ -194,19 +194,19 @@ fn message(device: &str, payload: &Payload, now: u64) -> Value {
     })
 }
 
-fn details(answer: &Explained) -> impl Iterator<Item = &Value> {
+fn details(answer: &JsonReply) -> impl Iterator<Item = &Value> {
     let details = answer.body["error"]["details"].as_array();
     details.into_iter().flatten()
 }
 
 /// FCM's own error code. A response without one comes from something in front of FCM, such as a
 /// proxy.
-fn error_code(answer: &Explained) -> Option<&str> {
+fn error_code(answer: &JsonReply) -> Option<&str> {
     details(answer).find_map(|detail| detail["errorCode"].as_str())
 }
 
 /// Whether the token of the service account is the reason for the refusal.
-fn refuses_sign_in(answer: &Explained) -> bool {
+fn refuses_sign_in(answer: &JsonReply) -> bool {
     let is_third_party = matches!(
         error_code(answer),
         Some("THIRD_PARTY_AUTH_ERROR" | "APNS_AUTH_ERROR")
@@ -215,7 +215,7 @@ fn refuses_sign_in(answer: &Explained) -> bool {
 }
 
 /// Whether a 400 response blames the device's token, rather than another part of the message.
-fn blames_device(answer: &Explained) -> bool {
+fn blames_device(answer: &JsonReply) -> bool {
     let violations = details(answer).filter_map(|detail| detail["fieldViolations"].as_array());
     let fields: Vec<&Value> = violations
         .flatten()
@@ -230,7 +230,7 @@ fn blames_device(answer: &Explained) -> bool {
     is_invalid || text.contains("registration token")
 }
 
-pub(super) fn outcome(answer: &Explained) -> Sent {
+pub(super) fn outcome(answer: &JsonReply) -> Sent {
     match (answer.status, error_code(answer)) {
         (_, Some("UNREGISTERED")) => Sent::Ended,
         (StatusCode::BAD_REQUEST, _) if blames_device(answer) => Sent::Ended,
@@ -248,8 +248,8 @@ pub(super) fn outcome(answer: &Explained) -> Sent {
             super::refused(StatusCode::UNAUTHORIZED, reason)
         }
         (status @ StatusCode::TOO_MANY_REQUESTS, reason) => {
-            judged(NAME, status, answer.wait.or(Some(TOO_MANY)), reason)
+            triage(NAME, status, answer.wait.or(Some(TOO_MANY)), reason)
         }
-        (status, reason) => judged(NAME, status, answer.wait, reason),
+        (status, reason) => triage(NAME, status, answer.wait, reason),
     }
 }

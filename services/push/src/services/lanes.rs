@@ -20,18 +20,18 @@ const SLOW: Duration = Duration::from_millis(500);
 const FULL_LANES: usize = 16;
 
 struct Lane {
-    places: Arc<Semaphore>,
+    permits: Arc<Semaphore>,
     is_slow: AtomicBool,
 }
 
-/// The right to make one call.
-pub(crate) struct Place {
+/// A permit for one call. Dropping it records whether the call was slow.
+pub(crate) struct CallPermit {
     lane: Arc<Lane>,
     since: Instant,
     _permits: [OwnedSemaphorePermit; 2],
 }
 
-impl Drop for Place {
+impl Drop for CallPermit {
     fn drop(&mut self) {
         let is_slow = self.since.elapsed() > SLOW;
         self.lane.is_slow.store(is_slow, Ordering::Relaxed);
@@ -40,40 +40,40 @@ impl Drop for Place {
 
 pub(crate) struct Lanes {
     /// Number of permits in each lane.
-    places: usize,
+    permits: usize,
     all: Arc<Semaphore>,
     /// The lanes by service. A lane is dropped when its last call ends.
     lanes: Mutex<BTreeMap<String, Weak<Lane>>>,
 }
 
 impl Lanes {
-    pub fn new(places: usize) -> Self {
+    pub fn new(permits: usize) -> Self {
         Self {
-            places,
-            all: Arc::new(Semaphore::new(places * FULL_LANES)),
+            permits,
+            all: Arc::new(Semaphore::new(permits * FULL_LANES)),
             lanes: Mutex::default(),
         }
     }
 
     /// Number of calls in flight, to all services together.
     pub fn under_way(&self) -> usize {
-        self.places * FULL_LANES - self.all.available_permits()
+        self.permits * FULL_LANES - self.all.available_permits()
     }
 
     /// Acquires a permit for one call to `service`. `None` if too many calls are in flight.
-    pub async fn enter(&self, service: &str) -> Option<Place> {
+    pub async fn enter(&self, service: &str) -> Option<CallPermit> {
         let lane = self.lane(service);
-        let places = Arc::clone(&lane.places);
+        let permits = Arc::clone(&lane.permits);
         let own = if lane.is_slow.load(Ordering::Relaxed) {
-            places.try_acquire_owned().ok()?
-        } else if let Ok(own) = timeout(WAIT, places.acquire_owned()).await {
+            permits.try_acquire_owned().ok()?
+        } else if let Ok(own) = timeout(WAIT, permits.acquire_owned()).await {
             own.ok()?
         } else {
             lane.is_slow.store(true, Ordering::Relaxed);
             return None;
         };
         let common = Arc::clone(&self.all).try_acquire_owned().ok()?;
-        Some(Place {
+        Some(CallPermit {
             lane,
             since: Instant::now(),
             _permits: [common, own],
@@ -87,7 +87,7 @@ impl Lanes {
         }
         lanes.retain(|_, lane| lane.strong_count() > 0);
         let lane = Arc::new(Lane {
-            places: Arc::new(Semaphore::new(self.places)),
+            permits: Arc::new(Semaphore::new(self.permits)),
             is_slow: AtomicBool::new(false),
         });
         lanes.insert(service.to_owned(), Arc::downgrade(&lane));

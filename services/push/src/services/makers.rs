@@ -13,7 +13,7 @@ use folkmoot_outgoing::{Caller, Reach};
 use tokio::sync::Mutex;
 use tokio::time::Instant;
 
-use super::{DEADLINE, Explained, Sent, SettingsError, unanswered};
+use super::{DEADLINE, JsonReply, Sent, SettingsError, unanswered};
 use crate::sealed::Payload;
 use keys::Keys;
 use notice::Notice;
@@ -116,7 +116,7 @@ impl Maker {
                 .await;
         }
         match answer {
-            Ok(answer) if answers::ends_quota(self.brand, &answer) => {
+            Ok(answer) if answers::is_quota_used_up(self.brand, &answer) => {
                 tracing::warn!(
                     service = self.name(),
                     "the quota of the day is used up: notifications wait until midnight in China. Ask the maker for a larger one"
@@ -137,7 +137,7 @@ impl Maker {
         notice: &Notice,
         id: &str,
         now_ms: u64,
-    ) -> Result<Explained, Sent> {
+    ) -> Result<JsonReply, Sent> {
         let mut refused: Option<String> = None;
         for _ in 0..2 {
             let Some(access) = self.access(refused.as_deref(), now_ms).await else {
@@ -192,9 +192,9 @@ impl Maker {
         Some((access, Instant::now() + life.max(LOGIN_PAUSE)))
     }
 
-    async fn call(&self, request: RequestBuilder) -> Result<Explained, Sent> {
+    async fn call(&self, request: RequestBuilder) -> Result<JsonReply, Sent> {
         match self.caller.send(request).await {
-            Ok(answer) => Ok(Explained::read(answer).await),
+            Ok(answer) => Ok(JsonReply::read(answer).await),
             Err(error) => Err(unanswered(self.name(), &error)),
         }
     }

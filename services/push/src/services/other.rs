@@ -5,7 +5,7 @@ use folkmoot_outgoing::{Caller, Reach, SigningKey, cloud_event};
 use folkmoot_wire::proto::{OtherPush, PushTarget};
 use serde_json::json;
 
-use super::{DEADLINE, Sent, SettingsError, ended};
+use super::{DEADLINE, Sent, SettingsError, classify};
 use crate::sealed::Payload;
 
 /// The settings for the application's own push service.
@@ -67,6 +67,6 @@ impl Other {
         data["token"] = device.token.clone().into();
         let event = cloud_event(id, kind, data).to_string();
         let answer = self.caller.signed(&self.url, &self.key, id, event);
-        ended("the application", answer.await)
+        classify("the application", answer.await)
     }
 }

@@ -13,8 +13,8 @@ fn without_reason(sent: Sent) -> Sent {
     }
 }
 
-fn answer(status: u16, body: Value) -> Explained {
-    Explained {
+fn answer(status: u16, body: Value) -> JsonReply {
+    JsonReply {
         status: StatusCode::from_u16(status).expect("a status"),
         wait: None,
         body,
@@ -105,7 +105,7 @@ fn a_replaced_service_of_apple_also_replaces_the_sandbox() {
 #[test]
 fn only_the_service_of_microsoft_throttles_with_406() {
     let wait = Some(Duration::from_secs(30));
-    let sent = |service| without_reason(judged(service, StatusCode::NOT_ACCEPTABLE, wait, None));
+    let sent = |service| without_reason(triage(service, StatusCode::NOT_ACCEPTABLE, wait, None));
     assert_eq!(
         sent("https://wns2-par02p.notify.windows.com"),
         Sent::Later(wait)

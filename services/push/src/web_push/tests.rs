@@ -10,7 +10,7 @@ fn bytes(text: &str) -> Vec<u8> {
 /// The example in section 5 and appendix A of RFC 8291.
 #[test]
 fn sealing_gives_the_result_of_the_standard() {
-    let agreed = Agreed {
+    let agreed = KeyInputs {
         shared: &bytes("kyrL1jIIOHEzg3sM2ZWRHDRB62YACZhhSlknJ672kSs"),
         secret: &bytes("BTBZMqHH6r4Tts7J_aSIgg"),
         browser: &bytes(

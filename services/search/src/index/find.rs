@@ -38,7 +38,7 @@ pub(crate) type SearchedGroups = BTreeMap<GroupId, Searched>;
 /// The messages that may match a query.
 #[derive(Debug, Default)]
 pub(crate) struct Candidates {
-    /// The highest position comes first.
+    /// The positions of the candidates, the highest first.
     pub(crate) positions: Vec<Position>,
     /// The last candidate for [`Rank::Exact`], if [`CHECKED_FOR_ORDER`] has ended that rank.
     last_exact: Option<Position>,
@@ -56,7 +56,7 @@ impl Candidates {
     }
 }
 
-/// What a search wants of one rank.
+/// The condition, the cursor and the number of hits for searching one rank.
 struct OneRank {
     rank: Rank,
     condition: BooleanQuery,

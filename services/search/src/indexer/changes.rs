@@ -23,7 +23,7 @@ pub(super) struct Work {
     pub(super) suspects_damage: bool,
     /// Whether to delete the files of the segments that a purge has replaced.
     pub(super) frees_files: bool,
-    /// The purge can take its next segment.
+    /// Whether the running purge can rewrite its next segment.
     pub(super) continues_purge: bool,
     /// A request for an immediate purge. The channel gets a message only if the purge has left no
     /// deleted words.

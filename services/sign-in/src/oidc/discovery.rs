@@ -12,7 +12,7 @@ use serde_json::Value;
 use tokio::sync::{Mutex, Semaphore, SemaphorePermit};
 use tokio::time::Instant;
 
-use super::token::wrong;
+use super::token::invalid_token;
 use super::{OidcError, quoted, refusal};
 
 /// Size of the largest answer, in bytes. Two tokens with a thousand groups each fit.
@@ -47,7 +47,7 @@ pub(super) struct Discovered {
 }
 
 /// The result of fetching a provider's discovery document and keys.
-type Reading = Result<Arc<Discovered>, OidcError>;
+type DiscoveryResult = Result<Arc<Discovered>, OidcError>;
 
 /// This node's state for one provider: the cached discovery document, and the limits on concurrent
 /// requests.
@@ -55,7 +55,7 @@ pub(super) struct Issuer {
     url: String,
     /// The result of the last discovery, and when it finished. The lock lets one request fetch on
     /// behalf of all.
-    last: Mutex<Option<(Reading, Instant)>>,
+    last: Mutex<Option<(DiscoveryResult, Instant)>>,
     /// Limits the sign-ins that wait for the provider.
     pub(super) sign_ins: Semaphore,
     /// Limits the logouts that wait for the provider's keys.
@@ -77,7 +77,7 @@ impl Issuer {
 
     /// Returns the cached discovery result, or fetches a new one. A success is cached for `FRESH`,
     /// and a failure for `PAUSE`.
-    pub(super) async fn current(&self, caller: &Caller) -> Reading {
+    pub(super) async fn current(&self, caller: &Caller) -> DiscoveryResult {
         let mut last = self.last.lock().await;
         if let Some((reading, ended)) = &*last
             && ended.elapsed() < if reading.is_ok() { FRESH } else { PAUSE }
@@ -92,7 +92,7 @@ impl Issuer {
     /// Fetches the discovery document and keys again, unless another request has done so since
     /// `asked`. If that fails, the earlier result stays cached, because anybody can trigger this
     /// with a token that matches no key.
-    async fn newer_than(&self, caller: &Caller, asked: Instant) -> Reading {
+    async fn newer_than(&self, caller: &Caller, asked: Instant) -> DiscoveryResult {
         let ended = self.last.lock().await.as_ref().map(|(_, ended)| *ended);
         if let Some(ended) = ended.filter(|ended| *ended < asked) {
             tokio::time::sleep_until(ended + PAUSE).await;
@@ -119,13 +119,14 @@ impl Issuer {
         caller: &Caller,
         token: &str,
     ) -> Result<Value, OidcError> {
-        let token = Jwt::parse(token).map_err(|_| wrong("is not a signed JSON Web Token"))?;
+        let token =
+            Jwt::parse(token).map_err(|_| invalid_token("is not a signed JSON Web Token"))?;
         let fits = |keys: &[Key]| keys.iter().any(|key| token.is_signed_by(key));
         let asked = Instant::now();
         if fits(&self.current(caller).await?.keys)
             || fits(&self.newer_than(caller, asked).await?.keys)
         {
-            return token.claims().map_err(|_| wrong("has no claims"));
+            return token.claims().map_err(|_| invalid_token("has no claims"));
         }
         let why = "no key of the provider fits the signature of its token";
         Err(OidcError::Refused(why.into()))
@@ -142,7 +143,7 @@ pub(super) fn take_permit(permits: &Semaphore) -> Result<SemaphorePermit<'_>, Oi
 pub(super) async fn discover(caller: &Caller, issuer: &str) -> Result<Discovered, OidcError> {
     let get = |url| ask(caller, caller.request(Method::GET, url));
     let base = issuer.trim_end_matches('/');
-    let url = secure(
+    let url = secure_url(
         "issuer",
         &format!("{base}/.well-known/openid-configuration"),
     )?;
@@ -156,7 +157,7 @@ pub(super) async fn discover(caller: &Caller, issuer: &str) -> Result<Discovered
     }
     let optional = |name| {
         let url = document[name].as_str();
-        url.map(|url| secure(name, url)).transpose()
+        url.map(|url| secure_url(name, url)).transpose()
     };
     let required = |name| {
         let missing = || OidcError::Unavailable(format!("its description has no {name}"));
@@ -184,7 +185,7 @@ pub(super) async fn discover(caller: &Caller, issuer: &str) -> Result<Discovered
 
 /// Parses a provider's URL, and requires HTTPS unless the host is local. Browsers open some of
 /// these URLs, and secrets are sent to others.
-pub(super) fn secure(name: &str, url: &str) -> Result<Url, OidcError> {
+pub(super) fn secure_url(name: &str, url: &str) -> Result<Url, OidcError> {
     let is_secure = |url: &Url| {
         let host = url.host_str().unwrap_or_default();
         let address = host.trim_matches(['[', ']']).parse::<IpAddr>();

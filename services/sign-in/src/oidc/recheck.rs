@@ -66,7 +66,7 @@ impl Oidc {
         let standing = asked.await;
         Rechecked {
             refresh_token,
-            standing: self.noted(provider, now_ms, standing),
+            standing: self.log_if_failed(provider, now_ms, standing),
         }
     }
 

@@ -20,7 +20,7 @@ const SUBJECT_MAX: usize = 255;
 const LOGOUT_EVENT: &str = "http://schemas.openid.net/event/backchannel-logout";
 
 /// The error for an invalid token. `what` completes the sentence "the token of the provider …".
-pub(super) fn wrong(what: &str) -> OidcError {
+pub(super) fn invalid_token(what: &str) -> OidcError {
     OidcError::Refused(format!("the token of the provider {what}"))
 }
 
@@ -40,7 +40,7 @@ fn check_common(
     now_ms: u64,
 ) -> Result<(), OidcError> {
     if claims["iss"] != provider.issuer {
-        return Err(wrong("names another issuer"));
+        return Err(invalid_token("names another issuer"));
     }
     let is_client = |value: &Value| *value == provider.client_id;
     let has_audience = match &claims["aud"] {
@@ -48,11 +48,11 @@ fn check_common(
         only => is_client(only),
     };
     if !has_audience || !claims.get("azp").is_none_or(is_client) {
-        return Err(wrong("is for another client"));
+        return Err(invalid_token("is for another client"));
     }
     let has_ended = ends_ms.is_none_or(|ends| ends.saturating_add(LEEWAY_MS) <= now_ms);
     if has_ended || date_ms(claims, "nbf").is_some_and(|from| from > now_ms + LEEWAY_MS) {
-        return Err(wrong("is not valid now: check the clocks"));
+        return Err(invalid_token("is not valid now: check the clocks"));
     }
     Ok(())
 }
@@ -71,7 +71,7 @@ pub(super) fn check_renewed(
 ) -> Result<(), OidcError> {
     check_common(claims, provider, date_ms(claims, "exp"), now_ms)?;
     let has_subject = claims["sub"].as_str().is_some_and(is_subject);
-    has_subject.ok_or_else(|| wrong("names no person in `sub`"))
+    has_subject.ok_or_else(|| invalid_token("names no person in `sub`"))
 }
 
 pub(super) fn check_id_token(
@@ -82,7 +82,7 @@ pub(super) fn check_id_token(
 ) -> Result<(), OidcError> {
     check_renewed(claims, provider, now_ms)?;
     if claims["nonce"] != pending.nonce {
-        return Err(wrong("belongs to another sign-in"));
+        return Err(invalid_token("belongs to another sign-in"));
     }
     Ok(())
 }
@@ -92,7 +92,7 @@ pub(super) fn check_id_token(
 pub(super) fn check_fresh(claims: &Value, pending: &Pending) -> Result<(), OidcError> {
     let checked_ms = date_ms(claims, "auth_time").unwrap_or_default();
     if pending.is_for_console && checked_ms.saturating_add(LEEWAY_MS) < pending.began_ms {
-        return Err(wrong(
+        return Err(invalid_token(
             "does not say in `auth_time` that the provider has just checked you, which the console requires: use a passkey for the console",
         ));
     }
@@ -128,17 +128,17 @@ pub struct Logout {
 
 impl Logout {
     pub(super) fn of(claims: &Value, provider: &Provider, now_ms: u64) -> Result<Self, OidcError> {
-        let issued_ms = date_ms(claims, "iat").ok_or_else(|| wrong("has no `iat`"))?;
+        let issued_ms = date_ms(claims, "iat").ok_or_else(|| invalid_token("has no `iat`"))?;
         let ends_ms = date_ms(claims, "exp").unwrap_or(issued_ms.saturating_add(LOGOUT_LIFE_MS));
         check_common(claims, provider, Some(ends_ms), now_ms)?;
         // An ID token must not be accepted as a logout token.
         if !claims["events"][LOGOUT_EVENT].is_object() || claims.get("nonce").is_some() {
-            return Err(wrong("is not a logout token"));
+            return Err(invalid_token("is not a logout token"));
         }
         let (subject, session) = (subject_of(claims, provider), session_of(claims));
         if subject.is_none() && session.is_empty() {
             let claim = providers::subject_claim(provider);
-            return Err(wrong(&format!("has neither `{claim}` nor `sid`")));
+            return Err(invalid_token(&format!("has neither `{claim}` nor `sid`")));
         }
         Ok(Self {
             subject,

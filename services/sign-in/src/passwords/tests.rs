@@ -11,7 +11,7 @@ async fn only_the_same_password_fits() {
 
 #[tokio::test]
 async fn a_hash_is_checked_with_its_own_parameters() {
-    let recipe = Recipe {
+    let recipe = HashParams {
         memory_kib: 64,
         passes: 3,
         lanes: 2,

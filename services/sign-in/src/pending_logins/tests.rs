@@ -12,7 +12,7 @@ fn laptop(number: u8, asked_ms: u64) -> Laptop {
 #[test]
 fn a_code_ends_and_one_address_cannot_fill_the_list() {
     let pending = PendingLogins::default();
-    for number in 0..OF_ADDRESS_MAX as u8 {
+    for number in 0..PER_ADDRESS_MAX as u8 {
         pending.add(laptop(number, 0)).unwrap();
     }
     assert!(pending.add(laptop(99, 0)).is_err());

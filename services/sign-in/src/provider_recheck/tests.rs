@@ -1,4 +1,4 @@
-use super::{AccountSession, Provider, UNCHECKED_MS, ending_without_token, is_overdue};
+use super::{AccountSession, Provider, UNCHECKED_MS, is_overdue, sessions_to_end};
 
 #[test]
 fn a_provider_that_fails_for_everybody_has_a_week_from_its_last_word() {
@@ -38,7 +38,7 @@ fn at_first_a_recheck_that_nobody_chose_ends_access_only_after_a_refusal() {
             recheck_by_default,
             ..Provider::default()
         };
-        let found = ending_without_token(&sessions[..held], &provider, is_refused, 0, now_ms);
+        let found = sessions_to_end(&sessions[..held], &provider, is_refused, 0, now_ms);
         assert_eq!(found, (ended, ends_role));
     }
 }
@@ -62,7 +62,7 @@ fn without_a_token_access_ends_a_week_after_the_sign_in_or_the_upgrade() {
         (upgraded_ms + UNCHECKED_MS, 0, vec![], true),
         (later_ms + UNCHECKED_MS, 2, vec![1, 2], true),
     ] {
-        let found = ending_without_token(&sessions[..held], &provider, false, upgraded_ms, now_ms);
+        let found = sessions_to_end(&sessions[..held], &provider, false, upgraded_ms, now_ms);
         assert_eq!(found, (ended, ends_role));
     }
 }

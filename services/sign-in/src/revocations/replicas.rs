@@ -33,7 +33,7 @@ const RENEW_PAUSE: Duration = Duration::from_secs(30);
 /// For the key of each queued revocation, another node that has stored it.
 type Holders = BTreeMap<Bytes, NodeId>;
 /// The request of [`KEEP`]: the revocations, and the id of the sender if it has stored them too.
-type Copies = (Vec<Revocation>, Option<u32>);
+type KeepRequest = (Vec<Revocation>, Option<u32>);
 
 /// Keeps each revocation on two nodes.
 pub struct ReplicatedRevocations {
@@ -47,7 +47,7 @@ impl ReplicatedRevocations {
     pub fn start(cluster: &Arc<Cluster>, stored: &Arc<StoredRevocations>) -> Arc<Self> {
         let holders = Arc::new(Mutex::new(Holders::new()));
         let (own, known) = (Arc::clone(stored), Arc::clone(&holders));
-        questions::serve(cluster, KEEP, move |(revocations, sender): Copies| {
+        questions::serve(cluster, KEEP, move |(revocations, sender): KeepRequest| {
             let (own, known) = (Arc::clone(&own), Arc::clone(&known));
             async move {
                 let added = own.add(revocations.clone()).await;
@@ -67,7 +67,7 @@ impl ReplicatedRevocations {
                 let all: Vec<Revocation> =
                     all.into_iter().map(|(_, revocation)| revocation).collect();
                 for page in all.chunks(PAGE) {
-                    if copy(&cluster, page, 2, true).await.is_empty() {
+                    if replicate(&cluster, page, 2, true).await.is_empty() {
                         return Err(Fault::from(Code::Unavailable));
                     }
                 }
@@ -97,11 +97,11 @@ impl ReplicatedRevocations {
                 // Takes the lock before reading the store. Otherwise the holder of a revocation
                 // that has just arrived would be dropped.
                 let mut holders = self.holders.lock();
-                without_copy(self.stored.all(), &mut holders, &living)
+                unreplicated(self.stored.all(), &mut holders, &living)
             };
             for page in lone.chunks(PAGE) {
                 let (_, revocations): (Vec<_>, Vec<_>) = page.iter().cloned().unzip();
-                if let Some(node) = copy(cluster, &revocations, 1, true).await.pop() {
+                if let Some(node) = replicate(cluster, &revocations, 1, true).await.pop() {
                     note_holder(&mut self.holders.lock(), &revocations, Some(node));
                 }
             }
@@ -125,7 +125,7 @@ fn note_holder(holders: &mut Holders, revocations: &[Revocation], holder: Option
 
 /// Returns the queued revocations that no other living node has stored. A node that has stored one
 /// never gets it again, because it would sign the person out each time.
-fn without_copy(
+fn unreplicated(
     mut waiting: Vec<(Bytes, Revocation)>,
     holders: &mut Holders,
     living: &[NodeId],
@@ -148,7 +148,7 @@ impl RevocationQueue for ReplicatedRevocations {
         let placement = cluster.view.placement();
         let stays_here = stored.is_ok() && placement.node(cluster.me()).is_some_and(stays);
         let (revocations, wanted) = ([revocation], 2 - usize::from(stays_here));
-        let copies = copy(cluster, &revocations, wanted, stored.is_ok()).await;
+        let copies = replicate(cluster, &revocations, wanted, stored.is_ok()).await;
         note_holder(
             &mut self.holders.lock(),
             &revocations,
@@ -176,35 +176,35 @@ fn stays(node: &NodeRecord) -> bool {
 }
 
 /// The other nodes that stay in the cluster, those of other regions first.
-fn keepers(placement: &Placement, me: NodeId) -> Vec<NodeId> {
+fn replica_targets(placement: &Placement, me: NodeId) -> Vec<NodeId> {
     let others = placement
         .nodes()
         .filter(|(id, node)| *id != me && stays(node));
-    let mut keepers: Vec<NodeId> = others.map(|(id, _)| id).collect();
-    keepers.sort_by_key(|id| placement.region_of_node(*id) == placement.region_of_node(me));
-    keepers
+    let mut replica_targets: Vec<NodeId> = others.map(|(id, _)| id).collect();
+    replica_targets.sort_by_key(|id| placement.region_of_node(*id) == placement.region_of_node(me));
+    replica_targets
 }
 
-fn living_keepers(cluster: &Cluster) -> Vec<NodeId> {
-    let mut keepers = keepers(&cluster.view.placement(), cluster.me());
-    keepers.retain(|node| cluster.view.alive(*node));
-    keepers
+fn living_targets(cluster: &Cluster) -> Vec<NodeId> {
+    let mut replica_targets = replica_targets(&cluster.view.placement(), cluster.me());
+    replica_targets.retain(|node| cluster.view.alive(*node));
+    replica_targets
 }
 
 /// Replicates revocations to at most `wanted` other nodes, and returns the nodes that have stored
 /// them. With `is_stored_here`, those nodes learn that this one has the revocations too.
-async fn copy(
+async fn replicate(
     cluster: &Cluster,
     revocations: &[Revocation],
     wanted: usize,
     is_stored_here: bool,
 ) -> Vec<NodeId> {
-    let question: Copies = (
+    let question: KeepRequest = (
         revocations.to_vec(),
         is_stored_here.then_some(cluster.me().0),
     );
     let mut copies = Vec::new();
-    for node in living_keepers(cluster).into_iter().take(ASKED_MAX) {
+    for node in living_targets(cluster).into_iter().take(ASKED_MAX) {
         let answer = questions::ask::<()>(cluster, node, KEEP, &question, WAIT).await;
         copies.extend(answer.is_ok().then_some(node));
         if copies.len() == wanted {

@@ -12,7 +12,7 @@ fn a_revocation_never_reaches_a_session_that_stays() {
             }),
             ..AccountSession::default()
         });
-        let tokens = spare(&sessions.collect::<Vec<_>>(), ids).into_iter();
+        let tokens = revocable(&sessions.collect::<Vec<_>>(), ids).into_iter();
         tokens.map(|spare| spare.refresh_token).collect::<String>()
     };
     assert_eq!(revoked(["desk", "desk", "phone"], &[1, 3]), "3");

@@ -134,7 +134,7 @@ fn a_later_state_ends_what_it_lacks_and_an_earlier_state_ends_nothing() {
 fn the_command_that_ends_a_credential_ends_only_that_one_in_the_next_restore() {
     for credential in ended_by_state(6, "newer", false) {
         let mut restored = restored();
-        restored.add_command(group(), &credential.ending(), 10);
+        restored.add_command(group(), &credential.revocation(), 10);
         assert_eq!(ended(restored), [credential]);
     }
 }
@@ -172,7 +172,7 @@ fn only_an_admin_ends_the_webhook_or_the_link_of_somebody_else() {
         let mut restored = restored();
         restored.add_restored_row(&keys::rows::key(&group(), &key), &encode_value(&row));
         restored.add_command(group(), &revoke, 10);
-        restored.add_command(group(), &link.ending(), 10);
+        restored.add_command(group(), &link.revocation(), 10);
         assert_eq!(ended(restored).len(), count, "{status:?} {role:?}");
     }
 }
@@ -207,7 +207,10 @@ fn a_password_link_ends_when_it_is_used() {
         link_hash: "link".into(),
         ..SetPassword::default()
     });
-    assert_eq!(of_account(account)[0].is_ended_by_change(&used), Some(true));
+    assert_eq!(
+        account_credentials(account)[0].is_ended_by_change(&used),
+        Some(true)
+    );
 }
 
 #[test]

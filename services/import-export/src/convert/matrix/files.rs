@@ -9,7 +9,7 @@ use chrono::NaiveDate;
 use crate::archive::Archive;
 
 /// Time zones differ by multiples of this many seconds.
-const QUARTER: i64 = 15 * 60;
+const ZONE_STEP_SECONDS: i64 = 15 * 60;
 
 /// A file that a message names.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
@@ -56,14 +56,14 @@ fn times(end: &str) -> (Vec<i64>, u32) {
 
 /// The files with the same prefix and size, and the messages that refer to such a file.
 #[derive(Default)]
-struct Alike<'a> {
+struct Candidates<'a> {
     wanted: Vec<&'a Wanted>,
     paths: Vec<String>,
     by_time: BTreeMap<i64, BTreeSet<(u32, String)>>,
 }
 
-fn index<'a>(archive: &Archive, wanted: &'a BTreeSet<Wanted>) -> Vec<Alike<'a>> {
-    let mut all: BTreeMap<&str, BTreeMap<Option<u64>, Alike>> = BTreeMap::new();
+fn index<'a>(archive: &Archive, wanted: &'a BTreeSet<Wanted>) -> Vec<Candidates<'a>> {
+    let mut all: BTreeMap<&str, BTreeMap<Option<u64>, Candidates>> = BTreeMap::new();
     for file in wanted {
         for prefix in &file.prefixes {
             let sizes = all.entry(prefix).or_default();
@@ -101,7 +101,9 @@ pub(super) fn find(archive: &Archive, wanted: &BTreeSet<Wanted>) -> BTreeMap<Str
             alike.wanted.iter().filter_map(move |file| {
                 Some((
                     *file,
-                    alike.by_time.get(&(file.time_ms / 1000 + zone * QUARTER))?,
+                    alike
+                        .by_time
+                        .get(&(file.time_ms / 1000 + zone * ZONE_STEP_SECONDS))?,
                 ))
             })
         })

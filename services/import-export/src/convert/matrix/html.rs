@@ -120,10 +120,10 @@ impl Element {
         }
         let content = match child.spoiler.as_deref() {
             None => child.content.clone(),
-            Some("") => between("[spoiler: ", &child.content, "]"),
+            Some("") => wrap_lines("[spoiler: ", &child.content, "]"),
             Some(reason) => {
                 let label = format!("[spoiler ({}): ", escape_markdown(reason));
-                between(&label, &child.content, "]")
+                wrap_lines(&label, &child.content, "]")
             }
         };
         let inner = content.trim();
@@ -158,13 +158,13 @@ impl Element {
 
 fn inline(element: &Element, content: &str) -> String {
     match element.name.as_str() {
-        "b" | "strong" => between("**", content, "**"),
-        "i" | "em" | "u" | "ins" => between("*", content, "*"),
-        "del" | "s" | "strike" => between("~~", content, "~~"),
-        "sup" => between("^(", content, ")"),
-        "sub" => between("_(", content, ")"),
+        "b" | "strong" => wrap_lines("**", content, "**"),
+        "i" | "em" | "u" | "ins" => wrap_lines("*", content, "*"),
+        "del" | "s" | "strike" => wrap_lines("~~", content, "~~"),
+        "sup" => wrap_lines("^(", content, ")"),
+        "sub" => wrap_lines("_(", content, ")"),
         "code" if content.contains('`') => format!("{0} {content} {0}", fence(content, 1)),
-        "code" => between("`", content, "`"),
+        "code" => wrap_lines("`", content, "`"),
         "a" => link(content, element.address.trim()),
         _ => content.to_owned(),
     }
@@ -172,7 +172,7 @@ fn inline(element: &Element, content: &str) -> String {
 
 /// Wraps each line in `opening` and `closing`. Surrounding spaces stay outside, because Markdown
 /// allows none on the inner side of the marks.
-fn between(opening: &str, text: &str, closing: &str) -> String {
+fn wrap_lines(opening: &str, text: &str, closing: &str) -> String {
     let lines = text.split('\n').map(|line| match line.trim() {
         "" => line.to_owned(),
         inner => line.replacen(inner, &format!("{opening}{inner}{closing}"), 1),

@@ -22,20 +22,20 @@ pub(super) fn step(event: &Value) -> Option<&str> {
 
 /// A poll with its votes so far.
 #[derive(Default)]
-struct Asked {
+struct TalliedPoll {
     author: String,
     poll: Poll,
     /// The ids of the options.
     answers: Vec<String>,
     /// Maximum number of options that one person may choose.
-    most: usize,
+    max_choices: usize,
     /// The last vote of each person.
     votes: BTreeMap<String, Vec<u32>>,
 }
 
 #[derive(Default)]
 pub(super) struct Polls {
-    by_id: BTreeMap<String, Asked>,
+    by_id: BTreeMap<String, TalliedPoll>,
     events: usize,
     /// Number of votes, edits and end events that were ignored, because no open poll matched or the
     /// sender lacked the right.
@@ -55,29 +55,29 @@ fn words(part: &Value) -> String {
 }
 
 /// Reads a poll from the content of its start event. `None` if the content has no poll.
-fn asked(author: &str, content: &Value) -> Option<Asked> {
+fn parse_poll(author: &str, content: &Value) -> Option<TalliedPoll> {
     let names = ["org.matrix.msc3381.poll.start", "m.poll.start", "m.poll"];
     let start = names.iter().find_map(|name| content.get(*name))?;
     let answers = || list(&start["answers"]).iter().take(ANSWERS);
-    let most = start["max_selections"].as_u64().unwrap_or(1);
-    let most = most.clamp(1, ANSWERS as u64) as usize;
+    let max_choices = start["max_selections"].as_u64().unwrap_or(1);
+    let max_choices = max_choices.clamp(1, ANSWERS as u64) as usize;
     let ids = answers().map(|answer| first_text(&[&answer["id"], &answer["m.id"]]).to_owned());
-    Some(Asked {
+    Some(TalliedPoll {
         author: author.to_owned(),
         poll: Poll {
             question: words(&start["question"]),
             options: answers().map(words).collect(),
-            several: most > 1,
+            several: max_choices > 1,
             anonymous: !text(&start["kind"]).ends_with(".disclosed"),
             ..Poll::default()
         },
         answers: ids.collect(),
-        most,
+        max_choices,
         votes: BTreeMap::new(),
     })
 }
 
-impl Asked {
+impl TalliedPoll {
     /// Records a person's vote, replacing their earlier one. A vote with an unknown option only
     /// withdraws the earlier vote.
     fn vote(&mut self, person: &str, content: &Value) {
@@ -86,7 +86,7 @@ impl Asked {
             &content["m.poll.response"]["answers"],
             &content["m.selections"],
         ];
-        let chosen = chosen.into_iter().flat_map(list).take(self.most);
+        let chosen = chosen.into_iter().flat_map(list).take(self.max_choices);
         let position = |id: &Value| self.answers.iter().position(|known| known == text(id));
         let choices: Option<Vec<u32>> = chosen.map(|id| Some(position(id)? as u32)).collect();
         self.votes
@@ -114,7 +114,7 @@ impl Polls {
         if step == "start" && relation["rel_type"] != "m.replace" {
             let id = text(&event["event_id"]).to_owned();
             self.by_id
-                .extend(asked(sender, content).map(|asked| (id, asked)));
+                .extend(parse_poll(sender, content).map(|asked| (id, asked)));
             return Ok(());
         }
         let known = self.by_id.get_mut(text(&relation["event_id"]));
@@ -125,7 +125,7 @@ impl Polls {
             }
             // Element edits a poll only before its first vote.
             ("start", Some(known)) if known.author == sender && known.votes.is_empty() => {
-                if let Some(edited) = asked(sender, content) {
+                if let Some(edited) = parse_poll(sender, content) {
                     *known = edited;
                 }
             }

@@ -23,7 +23,7 @@ enum Change {
     },
 }
 
-/// What became of the messages of a conversation, by their `ts`.
+/// The last edit or the deletion of each changed message in a conversation, by its `ts`.
 #[derive(Default)]
 pub(super) struct Changes {
     last: BTreeMap<String, Change>,

@@ -12,9 +12,9 @@ use crate::json::{first_text, list, text};
 
 /// The ids of the files that have appeared in a conversation's messages so far.
 #[derive(Default)]
-pub(super) struct Shown(BTreeSet<String>);
+pub(super) struct SeenFiles(BTreeSet<String>);
 
-impl Shown {
+impl SeenFiles {
     /// Remembers the files of a message. A file comment repeats its file, so the file is removed
     /// from the comment if it was already shown.
     pub(super) fn note(&mut self, item: &mut Value) {

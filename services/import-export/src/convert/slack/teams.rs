@@ -44,7 +44,7 @@ impl Affiliation {
 /// Guesses which workspace or organization was exported. Each item of `places` has the id of one,
 /// and the rank of a person in it. Returns the ids with the highest rank, and of these the ones
 /// with most people.
-fn leading<'a>(places: impl Iterator<Item = (&'a str, u8)>) -> Vec<&'a str> {
+fn likeliest_ids<'a>(places: impl Iterator<Item = (&'a str, u8)>) -> Vec<&'a str> {
     let mut scores: BTreeMap<&str, (u8, usize)> = BTreeMap::new();
     for (place, rank) in places {
         let score = scores.entry(place).or_default();
@@ -58,7 +58,7 @@ fn leading<'a>(places: impl Iterator<Item = (&'a str, u8)>) -> Vec<&'a str> {
 /// Returns the people of a list who are not in its workspace. If several workspaces could be the
 /// list's own, a member must be in all of them.
 pub(super) fn visitors(people: &[Affiliation]) -> BTreeSet<&str> {
-    let own = leading(people.iter().flat_map(|person| {
+    let own = likeliest_ids(people.iter().flat_map(|person| {
         let teams = person.teams.iter();
         teams.map(|team| (team.as_str(), person.rank))
     }));
@@ -73,7 +73,7 @@ pub(super) fn visitors(people: &[Affiliation]) -> BTreeSet<&str> {
 /// name no organization.
 fn outside_organization(lists: &[Vec<Affiliation>]) -> Option<BTreeSet<&str>> {
     let people = || lists.iter().flatten();
-    let own = leading(people().map(|person| (person.organization.as_str(), person.rank)));
+    let own = likeliest_ids(people().map(|person| (person.organization.as_str(), person.rank)));
     let own = match own[..] {
         [] | [""] => return None,
         [own] => own,

@@ -41,7 +41,7 @@ fn twins_keep_their_places_in_any_order() {
             }),
             is_edited: text.is_lowercase(),
         });
-        let placed = place("p", &Vec::from_iter(twins), |id| log.get(id).copied());
+        let placed = match_ids("p", &Vec::from_iter(twins), |id| log.get(id).copied());
         assert_eq!(placed.join(","), expected, "{archive}");
     }
 }

@@ -27,12 +27,12 @@ async fn nothing_waits_for_a_service_that_hangs() {
 
 #[tokio::test]
 async fn many_services_have_a_common_bound_and_leave_nothing_behind() {
-    let (lanes, mut places) = (Lanes::new(1), Vec::new());
+    let (lanes, mut permits) = (Lanes::new(1), Vec::new());
     for service in 0..2 * FULL_LANES {
-        places.extend(lanes.enter(&service.to_string()).await);
+        permits.extend(lanes.enter(&service.to_string()).await);
     }
-    assert_eq!((places.len(), lanes.under_way()), (FULL_LANES, FULL_LANES));
-    drop(places);
+    assert_eq!((permits.len(), lanes.under_way()), (FULL_LANES, FULL_LANES));
+    drop(permits);
     assert!(lanes.enter("a").await.is_some());
     assert_eq!((lanes.lanes.lock().len(), lanes.under_way()), (1, 0));
 }

@@ -7,7 +7,7 @@ use folkmoot_outgoing::reqwest::StatusCode;
 use serde_json::Value;
 
 use super::Brand::{self, Honor, Huawei, Oppo, Vivo, Xiaomi};
-use crate::services::{Explained, Sent, judged};
+use crate::services::{JsonReply, Sent, triage};
 
 /// Maximum time for which an access token is used, in seconds. Those of OPPO and vivo are valid for
 /// a day.
@@ -19,14 +19,14 @@ fn number(value: &Value) -> Option<i64> {
 
 /// The maker's own result code. A response without one comes from something in front of the maker,
 /// such as a proxy.
-pub(super) fn code(answer: &Explained) -> Option<i64> {
+pub(super) fn code(answer: &JsonReply) -> Option<i64> {
     ["code", "result", "error"]
         .into_iter()
         .find_map(|name| number(&answer.body[name]))
 }
 
 /// The access token from a login, and how long to use it.
-pub(super) fn access(brand: Brand, answer: &Explained) -> Option<(String, Duration)> {
+pub(super) fn access(brand: Brand, answer: &JsonReply) -> Option<(String, Duration)> {
     let access = match brand {
         Oppo => &answer.body["data"]["auth_token"],
         Vivo => &answer.body["authToken"],
@@ -41,7 +41,7 @@ pub(super) fn access(brand: Brand, answer: &Explained) -> Option<(String, Durati
 }
 
 /// Whether a new login may help.
-pub(super) fn refuses_login(brand: Brand, answer: &Explained) -> bool {
+pub(super) fn refuses_login(brand: Brand, answer: &JsonReply) -> bool {
     match (brand, code(answer)) {
         (Xiaomi, _) => false,
         (Huawei | Honor, Some(80_200_001 | 80_200_003))
@@ -53,12 +53,12 @@ pub(super) fn refuses_login(brand: Brand, answer: &Explained) -> bool {
 }
 
 /// Whether the maker refused the notification because of its text, so that another text may pass.
-pub(super) fn refuses_text(brand: Brand, answer: &Explained) -> bool {
+pub(super) fn refuses_text(brand: Brand, answer: &JsonReply) -> bool {
     matches!((brand, code(answer)), (Vivo, Some(10_085 | 10_104)))
 }
 
 /// Whether the app has used up its quota of the day.
-pub(super) fn ends_quota(brand: Brand, answer: &Explained) -> bool {
+pub(super) fn is_quota_used_up(brand: Brand, answer: &JsonReply) -> bool {
     matches!(
         (brand, code(answer)),
         (Xiaomi, Some(200_001)) | (Oppo, Some(33)) | (Vivo, Some(10_070 | 10_073))
@@ -67,7 +67,7 @@ pub(super) fn ends_quota(brand: Brand, answer: &Explained) -> bool {
 
 /// Whether the response says that the device's token is invalid. Each call names one device, so a
 /// list of bad tokens can only contain that one.
-fn ends_device(brand: Brand, code: i64, body: &Value) -> bool {
+fn is_device_gone(brand: Brand, code: i64, body: &Value) -> bool {
     let data = &body["data"];
     match (brand, code) {
         (Huawei, 80_100_000)
@@ -84,7 +84,7 @@ fn ends_device(brand: Brand, code: i64, body: &Value) -> bool {
     }
 }
 
-pub(super) fn outcome(brand: Brand, answer: &Explained) -> Sent {
+pub(super) fn outcome(brand: Brand, answer: &JsonReply) -> Sent {
     let (service, status) = (brand.name(), answer.status);
     let Some(code) = code(answer) else {
         // A success without a code is a truncated response, or the page of a proxy.
@@ -93,9 +93,9 @@ pub(super) fn outcome(brand: Brand, answer: &Explained) -> Sent {
         } else {
             status
         };
-        return judged(service, status, answer.wait, None);
+        return triage(service, status, answer.wait, None);
     };
-    if ends_device(brand, code, &answer.body) {
+    if is_device_gone(brand, code, &answer.body) {
         return Sent::Ended;
     }
     let reason = format!("code {code} of {service}");
@@ -108,7 +108,7 @@ pub(super) fn outcome(brand: Brand, answer: &Explained) -> Sent {
             tracing::info!(service, code, "a maker is busy: trying again later");
             Sent::Later(answer.wait)
         }
-        _ if !status.is_success() => judged(service, status, answer.wait, Some(&reason)),
+        _ if !status.is_success() => triage(service, status, answer.wait, Some(&reason)),
         (Huawei, 80_000_000) | (Xiaomi | Oppo | Vivo, 0) => Sent::Done,
         (Honor, 200) if answer.body["data"]["sendResult"].as_bool() == Some(true) => Sent::Done,
         _ => {

@@ -17,7 +17,7 @@ use super::{BRANDS, Maker, answers};
 use crate::notification::{Notification, test_notification};
 use crate::sealed::Payload;
 use crate::services::lanes::Lanes;
-use crate::services::{Explained, OtherOptions, PushOptions, Sent, Services};
+use crate::services::{JsonReply, OtherOptions, PushOptions, Sent, Services};
 use crate::templates::tests::built_in;
 
 const NOW_MS: u64 = 1_700_000_000_000;
@@ -431,7 +431,7 @@ fn an_error_is_no_success_and_ends_no_device() {
         (Vivo, 200, json!({ "result": 10_104 }), false),
     ] {
         let status = StatusCode::from_u16(status).expect("a status");
-        let answer = Explained {
+        let answer = JsonReply {
             status,
             wait: None,
             body,

@@ -16,7 +16,10 @@ fn copies_go_to_nodes_that_stay_and_to_other_regions_first() {
     state.nodes.extend((1..=2).map(|id| node(id, "eu")));
     state.nodes.extend((3..=6).map(|id| node(id, "us")));
     let placement = Placement::new(Arc::new(state));
-    assert_eq!(keepers(&placement, NodeId(1)), [NodeId(6), NodeId(2)]);
+    assert_eq!(
+        replica_targets(&placement, NodeId(1)),
+        [NodeId(6), NodeId(2)]
+    );
 }
 
 #[tokio::test]
@@ -27,7 +30,7 @@ async fn a_stored_ending_whose_holder_is_noted_is_not_copied() {
     let mut holders = Holders::new();
     for (holder, lone) in [(Some(NodeId(2)), 0), (None, 1)] {
         note_holder(&mut holders, &revocations, holder);
-        let found = without_copy(stored.all(), &mut holders, &[NodeId(2)]);
+        let found = unreplicated(stored.all(), &mut holders, &[NodeId(2)]);
         assert_eq!(found.len(), lone);
     }
 }
@@ -37,16 +40,16 @@ fn an_ending_is_copied_again_only_while_no_living_node_has_it() {
     let key = Bytes::from_static(b"key");
     let waiting = vec![(key.clone(), Revocation::Everywhere { user: "ann".into() })];
     let (both, mut holders) = ([NodeId(2), NodeId(3)], BTreeMap::new());
-    assert_eq!(without_copy(waiting.clone(), &mut holders, &both), waiting);
+    assert_eq!(unreplicated(waiting.clone(), &mut holders, &both), waiting);
     holders.insert(key.clone(), NodeId(2));
-    assert!(without_copy(waiting.clone(), &mut holders, &both).is_empty());
+    assert!(unreplicated(waiting.clone(), &mut holders, &both).is_empty());
     assert_eq!(
-        without_copy(waiting.clone(), &mut holders, &both[1..]),
+        unreplicated(waiting.clone(), &mut holders, &both[1..]),
         waiting
     );
 
     // The same sign-out may come again after it was completed.
     holders.insert(key, NodeId(3));
-    assert!(without_copy(Vec::new(), &mut holders, &both).is_empty());
-    assert_eq!(without_copy(waiting.clone(), &mut holders, &both), waiting);
+    assert!(unreplicated(Vec::new(), &mut holders, &both).is_empty());
+    assert_eq!(unreplicated(waiting.clone(), &mut holders, &both), waiting);
 }
