@@ -99,12 +99,8 @@ pub(super) fn find(archive: &Archive, wanted: &BTreeSet<Wanted>) -> BTreeMap<Str
     let fitting = |zone: i64| {
         all.iter().flat_map(move |alike| {
             alike.wanted.iter().filter_map(move |file| {
-                Some((
-                    *file,
-                    alike
-                        .by_time
-                        .get(&(file.time_ms / 1000 + zone * ZONE_STEP_SECONDS))?,
-                ))
+                let local_seconds = file.time_ms / 1000 + zone * ZONE_STEP_SECONDS;
+                Some((*file, alike.by_time.get(&local_seconds)?))
             })
         })
     };
