@@ -124,7 +124,7 @@ impl SignIn {
     ) -> Result<Entered, Refusal> {
         let attempt = Attempt::by(client);
         self.guesses.count(&attempt, Instant::now())?;
-        let entered = self.enter(link, new, admit).await;
+        let entered = self.create_invited(link, new, admit).await;
         // A whole office may join from one address. Only guesses of links and of names count.
         if !matches!(entered, Err(Refusal::LinkEnded | Refusal::NameTaken)) {
             self.guesses.forgive(&attempt);
