@@ -76,7 +76,7 @@ fn in_the_largest_groups_a_mention_notifies_no_other_member() {
 }
 
 /// Whether a case notifies, after the home of the group and that of the user have decided.
-fn notifies(case: &Value, usual: &Value, is_muted: bool) -> bool {
+fn notifies(case: &Value, usual: &Value, is_timed_mute: bool) -> bool {
     let field = |name: &str| case.get(name).unwrap_or(&usual[name]);
     let text = |name: &str| field(name).as_str().expect("a text");
     let is_muted = field("muted").as_bool().expect("true or false");
@@ -106,7 +106,7 @@ fn notifies(case: &Value, usual: &Value, is_muted: bool) -> bool {
     let member = MemberValue {
         authority: None,
         self_: Some(MemberSelf {
-            muted: is_muted && !is_muted,
+            muted: is_muted && !is_timed_mute,
             notify: notify as i32,
             ..MemberSelf::default()
         }),
@@ -140,7 +140,7 @@ fn notifies(case: &Value, usual: &Value, is_muted: bool) -> bool {
         ..Message::default()
     };
     let choices = PrivateSettings {
-        is_muted: is_muted && is_muted,
+        is_muted: is_muted && is_timed_mute,
         blocks_sender,
     };
     let messages = [message];
@@ -155,8 +155,8 @@ fn the_server_notifies_as_the_web_client_does() {
     let cases = vectors["cases"].as_array().expect("a list");
     assert!(!cases.is_empty());
     for case in cases {
-        for is_muted in [false, true] {
-            let notifies = notifies(case, &vectors["usual"], is_muted);
+        for is_timed_mute in [false, true] {
+            let notifies = notifies(case, &vectors["usual"], is_timed_mute);
             assert_eq!(case["notifies"], notifies, "{}", case["name"]);
         }
     }
