@@ -311,10 +311,11 @@ fn try_change(
     let Err(error) = log.change(name, time_ms, append) else {
         return Ok(());
     };
-    let fault = error.downcast::<Fault>()?;
-    if ![Code::Invalid, Code::TooLarge, Code::TargetNotFound].contains(&fault.code) {
-        return Err(fault.into());
-    }
+    let refusals = [Code::Invalid, Code::TooLarge, Code::TargetNotFound];
+    let fault = error.downcast_ref::<Fault>();
+    let Some(fault) = fault.filter(|fault| refusals.contains(&fault.code)) else {
+        return Err(error);
+    };
     import.skip(&format!("setting or pin: {fault}"), &log.group.to_string());
     Ok(())
 }
