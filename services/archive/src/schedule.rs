@@ -20,7 +20,7 @@ use tokio::time::sleep;
 use super::bucket::Bucket;
 use super::claims::Claim;
 use super::collector::{Collected, Collector, Times};
-use crate::same_bucket::living_voters;
+use super::same_bucket::living_voters;
 
 /// The file in the data folder that stores [`Progress`]. It is not kept in the bucket, because
 /// nodes from before a restore could then report slices as done, and nobody would remove their

@@ -129,7 +129,7 @@ impl Acme {
         }
     }
 
-    /// Orders a certificate and serves it. `load` is the stored certificate, and `is_due` says
+    /// Orders a certificate and serves it. `kept` is the stored certificate, and `is_due` says
     /// whether its renewal is due. Fails if a name had to be left out, even if the node then has a
     /// new certificate for the other names.
     async fn order(

@@ -13,7 +13,7 @@ use crate::{Push, PushOptions};
 use cluster::{Cluster, NOW_MS, State, group, user};
 
 /// The time of the only message of the first group. That of the second group is later.
-const REWIND_MS: u64 = NOW_MS - 60_000;
+const FIRST_MS: u64 = NOW_MS - 60_000;
 
 /// A leader whose user is in a session, so that notifications wait.
 fn leader(stored_ms: u64) -> (Arc<Push>, Arc<Cluster>) {
@@ -22,7 +22,7 @@ fn leader(stored_ms: u64) -> (Arc<Push>, Arc<Cluster>) {
         term: 1,
         stored_ms,
         applied_ms: stored_ms,
-        messages: BTreeMap::from([(group(1), REWIND_MS), (group(2), REWIND_MS + 1)]),
+        messages: BTreeMap::from([(group(1), FIRST_MS), (group(2), FIRST_MS + 1)]),
         ..State::default()
     };
     let (port, push_port) = (Arc::clone(&cluster), Arc::clone(&cluster));
@@ -53,16 +53,16 @@ async fn process_user(push: &Push, mut unseen: Unseen) -> Unseen {
 
 #[tokio::test]
 async fn a_repeated_report_does_not_stand_for_the_other_waiting_messages() {
-    let (push, _) = leader(REWIND_MS);
-    let unseen = process_user(&push, report(REWIND_MS)).await;
+    let (push, _) = leader(FIRST_MS);
+    let unseen = process_user(&push, report(FIRST_MS)).await;
     assert_eq!(unseen.conversations.len(), 2);
 }
 
 #[tokio::test]
 async fn a_leader_that_returns_reads_what_has_arrived_without_it() {
     let (push, cluster) = leader(0);
-    let unseen = process_user(&push, report(REWIND_MS)).await;
-    assert_eq!(cluster.0.lock().stored_ms, REWIND_MS);
+    let unseen = process_user(&push, report(FIRST_MS)).await;
+    assert_eq!(cluster.0.lock().stored_ms, FIRST_MS);
     let unseen = process_user(&push, unseen).await;
     assert_eq!(unseen.conversations.len(), 1, "one term needs no search");
     cluster.0.lock().term = 3;
@@ -71,16 +71,16 @@ async fn a_leader_that_returns_reads_what_has_arrived_without_it() {
 
 #[tokio::test]
 async fn a_new_leader_applies_the_stored_wait_before_it_replaces_it() {
-    let (push, cluster) = leader(REWIND_MS);
+    let (push, cluster) = leader(FIRST_MS);
     cluster.0.lock().applied_ms = 0;
     let unseen = process_user(&push, report(NOW_MS)).await;
     assert_eq!(unseen.conversations.len(), 2);
-    assert_eq!(cluster.0.lock().stored_ms, REWIND_MS);
+    assert_eq!(cluster.0.lock().stored_ms, FIRST_MS);
 }
 
 #[tokio::test]
 async fn a_lagging_replica_is_read_again_although_another_group_has_news() {
-    let (push, cluster) = leader(REWIND_MS);
+    let (push, cluster) = leader(FIRST_MS);
     cluster.0.lock().lagging = Some(group(2));
     let unseen = process_user(&push, Unseen::default()).await;
     assert_eq!(unseen.conversations.len(), 1);
@@ -90,10 +90,10 @@ async fn a_lagging_replica_is_read_again_although_another_group_has_news() {
 
 #[tokio::test]
 async fn a_late_report_is_stored_although_the_search_is_incomplete() {
-    let (push, cluster) = leader(REWIND_MS + 1);
+    let (push, cluster) = leader(FIRST_MS + 1);
     cluster.0.lock().lagging = Some(group(2));
-    process_user(&push, report(REWIND_MS)).await;
-    assert_eq!(cluster.0.lock().stored_ms, REWIND_MS);
+    process_user(&push, report(FIRST_MS)).await;
+    assert_eq!(cluster.0.lock().stored_ms, FIRST_MS);
 }
 
 #[tokio::test]
@@ -104,7 +104,7 @@ async fn neither_a_second_task_nor_a_deposed_leader_stores_a_wait() {
             true => cluster.0.lock().loses_term_at_read = true,
             false => drop(push.users_in_flight.lock().insert(user())),
         }
-        let mut unseen = report(REWIND_MS);
+        let mut unseen = report(FIRST_MS);
         unseen.tickets.push(Arc::new(7));
         assert_eq!(process_user(&push, unseen).await.tickets.len(), 1);
         assert_eq!(cluster.0.lock().stored_ms, 0);

@@ -18,7 +18,6 @@ mod unread;
 mod wanted;
 mod webhook;
 
-use crate::server::{ANSWER_WAIT, invalid};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -35,7 +34,7 @@ pub use event_json::{event_name, event_names};
 use kafka::Kafka;
 use nats::Nats;
 use sender::Sender;
-use server::Server;
+use server::{ANSWER_WAIT, Server, invalid};
 use subs::Subs;
 use target::Target;
 use unread::Unread;

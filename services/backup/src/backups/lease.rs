@@ -102,8 +102,8 @@ impl Backups {
     }
 }
 
-/// Renews the lease until `look` returns the time of a newer claim. Then ends the lease, and
-/// returns that time.
+/// Renews the lease until `read_claim` returns the time of a newer claim. Then ends the lease,
+/// and returns that time.
 async fn renew_until_claimed<F: Future<Output = Option<u64>>>(
     read_claim: impl Fn() -> F,
     now_ms: impl Fn() -> u64,

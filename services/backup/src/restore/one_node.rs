@@ -1,6 +1,5 @@
 //! Makes restored shards a cluster whose only node is the founder.
 
-use crate::named_files::each_in_range;
 use std::collections::BTreeMap;
 
 use anyhow::Context;
@@ -14,6 +13,8 @@ use folkmoot_replication::placement::residency::permits;
 use folkmoot_storage::{Batch, Store, Table, keys, value};
 use folkmoot_wire::proto::{MetaState, NodeRecord, Setting};
 use folkmoot_wire::{NodeId, RegionId, ShardId};
+
+use crate::named_files::each_in_range;
 
 /// Returns the index after which all logs start again. It must exceed every lost index, because
 /// clients remember versions from the lost part of the logs, and must never take a new change for

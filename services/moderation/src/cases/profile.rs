@@ -3,7 +3,6 @@
 use bytes::Bytes;
 use folkmoot_actions::evidence::original_files;
 use folkmoot_ports::media::files_of_row;
-
 use folkmoot_wire::proto::command::Op;
 use folkmoot_wire::proto::{PersonValue, SetDetails, SetPerson, row};
 use folkmoot_wire::row::RowKey;
@@ -12,9 +11,10 @@ use folkmoot_wire::{Fault, ObjectId};
 use super::decisions::Enforcer;
 
 impl Enforcer<'_> {
-    /// Clears the author's picture and status, and deletes the files of the current picture and of the
-    /// reported ones. Otherwise the user could read them for another day, and so could anybody with one
-    /// of the user's links. A file that a message uses, even a scheduled one, stays with that message.
+    /// Clears the author's picture and status, and deletes the files of the current picture and of
+    /// the reported ones. Otherwise the author could read them for another day, and so could
+    /// anybody with one of the author's links. A file that a message uses, even a scheduled one,
+    /// stays with that message.
     pub(super) async fn clear_picture_and_status(&self) -> Result<(), Fault> {
         let (lookup, port, own) = (self.lookup, self.port(), self.author()?.self_group());
         let set_details = move |picture, status| async move {
@@ -53,8 +53,9 @@ impl Enforcer<'_> {
         Ok(())
     }
 
-    /// Removes picture and status, and gives the person a neutral name. Chosen nicks in groups stay:
-    /// changing one takes an entry by the member, which would show the old nick to the group once more.
+    /// Removes picture and status, and gives the person a neutral name. Chosen nicks in groups
+    /// stay: changing one takes an entry by the member, which would show the old nick to the group
+    /// once more.
     pub(super) async fn clear_profile(&self) -> Result<(), Fault> {
         let (lookup, port, user) = (self.lookup, self.port(), self.author()?);
         let (own, id) = (user.self_group(), user.to_string());

@@ -36,8 +36,8 @@ fn notifications(count: u8, notified: u8, missed: Option<u64>) -> Vec<(u64, bool
         let is_summary = matches!(payload, Payload::Sealed { tag, .. } if tag == COMMON_TAG);
         ((at.expect("a time") - start).as_secs(), is_summary)
     };
-    let missing_payloads = missing_payloads(&sealer, &unseen, missed.map(after), None);
-    missing_payloads.into_iter().map(describe).collect()
+    let payloads = missing_payloads(&sealer, &unseen, missed.map(after), None);
+    payloads.into_iter().map(describe).collect()
 }
 
 #[test]

@@ -180,15 +180,15 @@ fn replica_targets(placement: &Placement, me: NodeId) -> Vec<NodeId> {
     let others = placement
         .nodes()
         .filter(|(id, node)| *id != me && stays(node));
-    let mut replica_targets: Vec<NodeId> = others.map(|(id, _)| id).collect();
-    replica_targets.sort_by_key(|id| placement.region_of_node(*id) == placement.region_of_node(me));
-    replica_targets
+    let mut targets: Vec<NodeId> = others.map(|(id, _)| id).collect();
+    targets.sort_by_key(|id| placement.region_of_node(*id) == placement.region_of_node(me));
+    targets
 }
 
 fn living_targets(cluster: &Cluster) -> Vec<NodeId> {
-    let mut replica_targets = replica_targets(&cluster.view.placement(), cluster.me());
-    replica_targets.retain(|node| cluster.view.alive(*node));
-    replica_targets
+    let mut targets = replica_targets(&cluster.view.placement(), cluster.me());
+    targets.retain(|node| cluster.view.alive(*node));
+    targets
 }
 
 /// Replicates revocations to at most `wanted` other nodes, and returns the nodes that have stored
