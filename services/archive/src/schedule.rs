@@ -20,13 +20,14 @@ use tokio::time::sleep;
 use super::bucket::Bucket;
 use super::claims::Claim;
 use super::collector::{Collected, Collector, Times};
+use super::same_bucket::living_voters;
 
 /// The file in the data folder that stores [`Progress`]. It is not kept in the bucket, because
 /// nodes from before a restore could then report slices as done, and nobody would remove their
 /// wrong marks.
 const FILE: &str = "archive-collected.json";
 /// Interval between checks for slices that are due, which also retry the failed ones.
-const LOOK_EVERY: Duration = Duration::from_mins(30);
+const POLL_EVERY: Duration = Duration::from_mins(30);
 
 /// The slices that this node has finished in one week. `week` counts the weeks since 1970.
 #[derive(Default, Serialize, Deserialize)]
@@ -64,7 +65,7 @@ impl Progress {
 pub async fn run(cluster: Arc<Cluster>, bucket: Arc<Bucket>, folder: Folder) {
     loop {
         renew_claim(&cluster, &bucket).await;
-        sleep(LOOK_EVERY).await;
+        sleep(POLL_EVERY).await;
         if let Err(error) = collect_due(&cluster, &bucket, &folder).await {
             tracing::warn!("unused objects stay in the archive until the next attempt: {error:#}");
         }
@@ -85,13 +86,6 @@ async fn renew_claim(cluster: &Cluster, bucket: &Bucket) {
 /// has no archive setting, but may still have objects.
 fn has_work(state: &MetaState) -> bool {
     !is_paused(state) && (setting_of(state).is_some() || live_since_ms(state) > 0)
-}
-
-fn living_voters(cluster: &Cluster) -> Vec<NodeId> {
-    let placement = cluster.view.placement();
-    let mut nodes: Vec<NodeId> = placement.nodes_with_votes().map(|(id, _)| id).collect();
-    nodes.retain(|id| *id == cluster.me() || cluster.view.alive(*id));
-    nodes
 }
 
 async fn collect_due(cluster: &Cluster, bucket: &Bucket, folder: &Folder) -> anyhow::Result<()> {

@@ -30,7 +30,7 @@ pub(super) struct Backlog {
     /// The number of the last file. Its lock lets one thread write at a time.
     last: Mutex<u64>,
     /// Whether the record accepted the last entries that were sent to it.
-    is_moving: watch::Sender<bool>,
+    is_draining: watch::Sender<bool>,
 }
 
 impl Backlog {
@@ -46,7 +46,7 @@ impl Backlog {
             folder,
             last: Mutex::new(numbers.last().copied().unwrap_or_default()),
             numbers: Mutex::new(numbers),
-            is_moving: watch::Sender::new(false),
+            is_draining: watch::Sender::new(false),
         }
     }
 
@@ -74,18 +74,18 @@ impl Backlog {
         Ok(())
     }
 
-    /// Records that a commit has failed, so that [`Self::let_drain`] stops waiting.
+    /// Records that a commit has failed, so that [`Self::wait_for_drain`] stops waiting.
     pub(super) fn stall(&self) {
-        self.is_moving.send_replace(false);
+        self.is_draining.send_replace(false);
     }
 
     /// Waits until the backlog is empty or stalls. If new entries joined a draining backlog instead
     /// of waiting, it would never empty under steady load.
-    pub(super) async fn let_drain(&self) {
-        let mut is_moving = self.is_moving.subscribe();
-        let has_ended = |is_moving: &bool| !is_moving || self.count() == 0;
+    pub(super) async fn wait_for_drain(&self) {
+        let mut is_draining = self.is_draining.subscribe();
+        let has_ended = |is_draining: &bool| !is_draining || self.count() == 0;
         // This fails only without the sender, which `self` has.
-        let _ = is_moving.wait_for(has_ended).await;
+        let _ = is_draining.wait_for(has_ended).await;
     }
 
     /// Commits the oldest entries concurrently, and removes those that the record has accepted.
@@ -110,13 +110,8 @@ impl Backlog {
             }
         }
         let backlog = Arc::clone(self);
-        let remove = move || {
-            for number in taken {
-                backlog.remove(number);
-            }
-        };
-        let _ = spawn_blocking(remove).await;
-        self.is_moving.send_replace(outcome.is_ok());
+        let _ = spawn_blocking(move || backlog.remove(&taken)).await;
+        self.is_draining.send_replace(outcome.is_ok());
         outcome
     }
 
@@ -157,12 +152,14 @@ impl Backlog {
         numbers.into_iter().filter_map(read).collect()
     }
 
-    /// Forgets an entry that the record has taken.
-    fn remove(&self, number: u64) {
-        self.numbers.lock().remove(&number);
-        // A file that cannot be removed is sent again after the next start, and the record
-        // recognizes the duplicate.
-        let _ = fs::remove_file(self.folder.path().join(number.to_string()));
+    /// Forgets the entries that the record has taken.
+    fn remove(&self, numbers: &[u64]) {
+        for number in numbers {
+            self.numbers.lock().remove(number);
+            // A file that cannot be removed is sent again after the next start, and the record
+            // recognizes the duplicate.
+            let _ = fs::remove_file(self.folder.path().join(number.to_string()));
+        }
     }
 
     fn read(&self, number: u64) -> anyhow::Result<Entry> {

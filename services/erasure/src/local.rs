@@ -31,7 +31,7 @@ pub(super) struct Question {
     pub(super) ended_ms: u64,
 }
 
-/// How far a node is with an erasure.
+/// The progress of one node's purge for an erasure.
 #[derive(Debug, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Purged {
@@ -57,7 +57,7 @@ pub(super) fn reason(fault: Fault) -> String {
     }
 }
 
-pub(super) fn store_fault(error: &StoreError) -> Fault {
+pub(super) fn store_fault(error: StoreError) -> Fault {
     Fault::new(Code::Internal, error.to_string())
 }
 
@@ -75,7 +75,7 @@ impl LocalPurges {
         let user: UserId = question.user.parse().map_err(|_| Code::Invalid)?;
         self.node.cluster.purges.note_erased(user);
         let erasure = erasure_id(user, question.ended_ms);
-        self.look_up(erasure).map_err(|error| store_fault(&error))
+        self.look_up(erasure).map_err(store_fault)
     }
 
     /// Durably schedules one purge for these erasures, without waiting for a node to ask about
@@ -146,10 +146,10 @@ impl LocalPurges {
         }
         let users: BTreeSet<UserId> = waiting.iter().filter_map(user_of).collect();
         let replicas = replicas_hash(&self.node);
-        self.insist(|| cluster.purges.purge_store()).await;
+        self.repeat(|| cluster.purges.purge_store()).await;
         let services = &self.node.services;
-        self.insist(|| services.purge_search()).await;
-        self.insist(|| services.delete_uploads_of(&users)).await;
+        self.repeat(|| services.purge_search()).await;
+        self.repeat(|| services.delete_uploads_of(&users)).await;
         let (mut batch, now) = (Batch::new(), cluster.wall_ms().to_be_bytes());
         for (key, erasure) in &waiting {
             batch.delete(Table::Node, key.clone());
@@ -164,7 +164,7 @@ impl LocalPurges {
     }
 
     /// Repeats a step until it succeeds.
-    async fn insist<F: Future<Output = Result<(), Fault>>>(&self, step: impl Fn() -> F) {
+    async fn repeat<F: Future<Output = Result<(), Fault>>>(&self, step: impl Fn() -> F) {
         let longest = RETRY.max(self.node.cluster.purges.every / RETRIES);
         retry("an erasure", &self.detail, longest, step).await;
     }

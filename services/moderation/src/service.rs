@@ -34,7 +34,7 @@ struct Rules {
     new_user_ms: u64,
 }
 
-/// What one node has counted since its start.
+/// The moderation metrics of one node since its start.
 #[derive(Debug, Default)]
 pub struct Figures {
     /// Number of messages and other texts that each word list has matched, by the list's name.
@@ -118,19 +118,15 @@ impl Moderation {
 
     /// Compiles the settings, and makes them this node's rules.
     fn take(&self, settings: Settings) -> Result<(), Fault> {
-        let Settings {
-            lists,
-            check,
-            new_user_hours,
-        } = settings;
-        let is_on = !lists.is_empty() || check.is_some() || new_user_hours > 0;
+        let (lists, check) = (settings.lists, settings.check);
+        let is_on = !lists.is_empty() || check.is_some() || settings.new_user_hours > 0;
         self.matches
             .lock()
             .retain(|name, _| lists.iter().any(|list| list.name == *name));
         let rules = Rules {
             words: Words::new(lists)?,
             check,
-            new_user_ms: u64::from(new_user_hours) * 3_600_000,
+            new_user_ms: u64::from(settings.new_user_hours) * 3_600_000,
         };
         self.rules.store(is_on.then(|| Arc::new(rules)));
         self.is_on.store(is_on, Ordering::Release);
@@ -351,7 +347,7 @@ impl Rules {
 
     /// Whether the append needs a review: a word list matches it, the check must judge it, or it is
     /// encrypted and not exempt (see [`is_exempt`]).
-    fn concern(&self, group: GroupId, append: &Append) -> bool {
+    fn need_review(&self, group: GroupId, append: &Append) -> bool {
         if is_exempt(group, append) {
             return false;
         }
@@ -401,7 +397,7 @@ impl ModerationService for Moderation {
         self.is_on()
             && self.rules.load().as_ref().is_some_and(|rules| {
                 let mut appends = ops.iter().filter_map(judged_append);
-                rules.cover(group) && appends.any(|append| rules.concern(group, append))
+                rules.cover(group) && appends.any(|append| rules.need_review(group, append))
             })
     }
 

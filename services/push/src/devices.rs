@@ -10,9 +10,7 @@ use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use folkmoot_actions::access::notified_devices;
 use folkmoot_ports::push::PUSH_TOKEN_REALM;
 use folkmoot_wire::proto::push_target::Service;
-use folkmoot_wire::proto::{
-    ChangePush, Command, PushDevice, PushTarget, PushValue, Row, command, row,
-};
+use folkmoot_wire::proto::{ChangePush, Command, PushDevice, PushTarget, PushValue, Row, command};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Code, Fault, ShardId, UserId, limits};
 use ring::digest::{SHA256, digest};
@@ -22,7 +20,7 @@ use crate::Push;
 
 /// Maximum number of attempts to claim a token. The second one succeeds unless a third user claims
 /// the token at that moment.
-const CLAIMS: usize = 3;
+const CLAIM_ATTEMPTS: usize = 3;
 /// Timeout for a lookup in the user directory, which can be in a region that is down.
 const DIRECTORY_WAIT: Duration = Duration::from_secs(1);
 
@@ -60,18 +58,18 @@ impl Push {
 
     /// Makes `user` the owner of the target's push token and VoIP token, and removes the devices of
     /// other users that have them. See [`folkmoot_ports::push::PushService::claim`].
-    pub(crate) async fn take_token(&self, user: UserId, target: &PushTarget) -> Result<(), Fault> {
+    pub(crate) async fn claim_all(&self, user: UserId, target: &PushTarget) -> Result<(), Fault> {
         // Apple can change one token of a phone, and keep the other.
         if !target.call.is_empty() {
-            self.take_by_hash(user, target, call_token_hash).await?;
+            self.claim_token(user, target, call_token_hash).await?;
         }
-        self.take_by_hash(user, target, token_hash).await
+        self.claim_token(user, target, token_hash).await
     }
 
     /// Makes `user` the owner of one token, and removes it from the former owner's devices. The
     /// former owner stays in the directory until that is done, so that a retry after a failure
     /// finds them again.
-    async fn take_by_hash(
+    async fn claim_token(
         &self,
         user: UserId,
         target: &PushTarget,
@@ -79,7 +77,7 @@ impl Push {
     ) -> Result<(), Fault> {
         let hash = hash_of(target).ok_or(Code::Invalid)?;
         let mut former = None;
-        for _ in 0..CLAIMS {
+        for _ in 0..CLAIM_ATTEMPTS {
             let owner = self.cluster.claim_token(&hash, user, former).await?;
             if owner == user {
                 return Ok(());
@@ -87,7 +85,8 @@ impl Push {
             let row = self
                 .cluster_port
                 .row_at_home(owner.self_group(), RowKey::Push);
-            for device in value_in(row.await?).devices {
+            let former_value: Option<PushValue> = row.await?.and_then(Row::content);
+            for device in former_value.unwrap_or_default().devices {
                 if device.target.as_ref().and_then(hash_of).as_ref() == Some(&hash) {
                     self.remove_device(owner, &device).await?;
                 }
@@ -107,7 +106,7 @@ impl Push {
     /// Tries to remove only a device's VoIP token. After a failure, the next incoming call tries
     /// again.
     pub(crate) async fn forget_call_token(&self, user: UserId, device: &PushDevice) {
-        let change = command::Op::ChangePushWithCall(end_of(device));
+        let change = command::Op::ChangePushWithCall(removal(device));
         if let Err(fault) = self.cluster_port.propose(user.self_group(), change).await {
             tracing::debug!(%fault, "cannot remove a refused token for calls now");
         }
@@ -115,8 +114,7 @@ impl Push {
 
     /// Reads the user's registered devices, and the time since which notifications are pending.
     pub(crate) async fn push_value(&self, user: UserId) -> Result<PushValue, Fault> {
-        let row = self.cluster_port.row(user.self_group(), RowKey::Push);
-        Ok(value_in(row.await?))
+        self.row(user.self_group(), RowKey::Push).await
     }
 
     /// Stores the time of the oldest message of which a device may not have been notified; 0 if
@@ -143,26 +141,19 @@ impl Push {
 
     /// Removes a device, unless it has registered another target since.
     async fn remove_device(&self, user: UserId, device: &PushDevice) -> Result<(), Fault> {
-        let change = command::Op::ChangePush(end_of(device));
+        let change = command::Op::ChangePush(removal(device));
         self.cluster_port.propose(user.self_group(), change).await?;
         Ok(())
     }
 }
 
 /// Builds the change that unregisters a device's current target.
-fn end_of(device: &PushDevice) -> ChangePush {
+fn removal(device: &PushDevice) -> ChangePush {
     ChangePush {
         device: device.device,
         target: device.target.clone(),
         ended: true,
         ..ChangePush::default()
-    }
-}
-
-fn value_in(row: Option<Row>) -> PushValue {
-    match row.and_then(|row| row.value) {
-        Some(row::Value::Push(value)) => value,
-        _ => PushValue::default(),
     }
 }
 

@@ -3,14 +3,15 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use bytes::Bytes;
 use folkmoot_actions::all_messages;
 use folkmoot_ports::{ReadersOf, ReadersWanted, is_member, member_in};
 use folkmoot_wire::proto::{
-    AbsentNews, Content, EntryHeader, FollowedValue, GroupKind, GroupValue, Kind, MemberValue,
-    NewMessage, SealedEntry, row,
+    AbsentNews, Content, CursorValue, EntryHeader, FollowedValue, FollowersValue, GroupKind,
+    GroupValue, Kind, MemberValue, NewMessage, SealedEntry, row,
 };
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{Fault, GroupId, UserId, limits, retry};
@@ -29,7 +30,7 @@ pub(crate) const TEXT_MAX: usize = 300;
 /// Once this many recipients are collected, their news is sent.
 const USERS: usize = 10_000;
 /// Maximum delay before each retry of sending news to an unreachable home.
-const AGAIN: [Duration; 4] = [
+const RETRY_DELAYS: [Duration; 4] = [
     Duration::from_secs(2),
     Duration::from_secs(6),
     Duration::from_secs(20),
@@ -58,7 +59,7 @@ struct News {
 impl Push {
     /// Sends news to the homes of the members who have not read these messages. With `only_for`,
     /// only for the users of that home.
-    pub(crate) async fn tell_members(
+    pub(crate) async fn fan_out_messages(
         self: &Arc<Self>,
         group: GroupId,
         mut messages: Vec<Message>,
@@ -86,7 +87,7 @@ impl Push {
     }
 
     /// Tells the members whom these recalled messages may have notified, unless they have read them.
-    pub(crate) async fn tell_of_recalls(
+    pub(crate) async fn fan_out_recalls(
         self: &Arc<Self>,
         group: GroupId,
         recalled: Vec<Message>,
@@ -216,25 +217,12 @@ impl Push {
         let mentions = in_timeline.flat_map(|message| &message.mentions);
         let mentions: BTreeSet<UserId> = mentions.copied().collect();
         for user in mentions {
-            let row = self
-                .cluster_port
-                .row(news.group, RowKey::Member(user))
-                .await?;
-            let cursor = self
-                .cluster_port
-                .row(news.group, RowKey::Cursor(user))
-                .await?;
-            let read = match cursor.and_then(|row| row.value) {
-                Some(row::Value::Cursor(cursor)) => cursor.seq,
-                _ => 0,
-            };
+            let member: MemberValue = self.row(news.group, RowKey::Member(user)).await?;
+            let cursor: CursorValue = self.row(news.group, RowKey::Cursor(user)).await?;
             let is_unread = |message: &Message| {
-                !message.in_thread && message.mentions.contains(&user) && message.seq > read
+                !message.in_thread && message.mentions.contains(&user) && message.seq > cursor.seq
             };
-            if let Some((_, member)) = row.and_then(member_in)
-                && is_member(&member)
-                && news.messages.iter().any(is_unread)
-            {
+            if is_member(&member) && news.messages.iter().any(is_unread) {
                 self.add(news, user, (&member, None));
             }
         }
@@ -245,28 +233,22 @@ impl Push {
     /// only a hint; each member's own row decides.
     async fn find_followers(&self, news: &mut News) -> Result<(), Fault> {
         let group = news.group;
-        let value = |key| async move {
-            let row = self.cluster_port.row(group, key).await?;
-            Ok::<_, Fault>(row.and_then(|row| row.value))
-        };
         let replies = || news.messages.iter().filter(|message| message.thread > 0);
         let mut users: BTreeSet<UserId> =
             replies().flat_map(|one| &one.mentions).copied().collect();
         let roots: BTreeSet<u64> = replies().map(|reply| reply.thread).collect();
         for root in roots {
-            if let Some(row::Value::Followers(row)) = value(RowKey::Followers(root)).await? {
-                users.extend(
-                    row.users
-                        .iter()
-                        .filter_map(|id| UserId::from_slice(id).ok()),
-                );
-            }
+            let followers: FollowersValue = self.row(group, RowKey::Followers(root)).await?;
+            let ids = followers.users.iter();
+            users.extend(ids.filter_map(|id| UserId::from_slice(id).ok()));
         }
         for user in users {
-            if let Some(row::Value::Followed(followed)) = value(RowKey::Followed(user)).await?
-                && let Some(row::Value::Member(member)) = value(RowKey::Member(user)).await?
-                && is_member(&member)
-            {
+            let row = self.cluster_port.row(group, RowKey::Followed(user)).await?;
+            let Some(row::Value::Followed(followed)) = row.and_then(|row| row.value) else {
+                continue;
+            };
+            let member: MemberValue = self.row(group, RowKey::Member(user)).await?;
+            if is_member(&member) {
                 self.add(news, user, (&member, Some(&followed)));
             }
         }
@@ -296,29 +278,26 @@ impl Push {
             let messages = chosen.iter().filter_map(|at| news.messages.get(*at));
             let messages: Vec<Message> = messages.cloned().collect();
             let contents = chosen.iter().filter_map(|at| news.contents.get(*at));
-            let name = match news.value.kind() {
-                GroupKind::Direct => String::new(),
-                _ => news.value.name.clone(),
-            };
-            let mut told = AbsentNews {
+
+            let mut request = AbsentNews {
                 shard: home.shard.0,
                 group: news.group.to_bytes(),
-                name,
+                name: shown_name(&news.value),
                 messages: contents.cloned().collect(),
                 time_ms: messages.iter().map(|one| one.time_ms).min().unwrap_or(0),
                 users,
                 ..AbsentNews::default()
             };
             match news.contents.is_empty() {
-                true => told.recalled = messages.iter().map(|one| one.seq).collect(),
-                false => told.ticket = self.random(),
+                true => request.recalled = messages.iter().map(|one| one.seq).collect(),
+                false => request.ticket = self.random(),
             }
             // Only the newest message is ever shown.
-            for earlier in told.messages.iter_mut().rev().skip(1) {
+            for earlier in request.messages.iter_mut().rev().skip(1) {
                 (earlier.header, earlier.body) = Default::default();
             }
-            let Ok(place) = Arc::clone(&self.telling).try_acquire_owned() else {
-                self.note_unreached(home, news.group, &told, messages);
+            let Ok(place) = Arc::clone(&self.news_permits).try_acquire_owned() else {
+                self.note_unreached(home, news.group, &request, messages);
                 tracing::info!(
                     shard = home.shard.0,
                     "users get push notifications late: too much news waits for unreachable homes"
@@ -327,7 +306,7 @@ impl Push {
             };
             let (push, group) = (Arc::clone(self), news.group);
             tokio::spawn(async move {
-                push.tell_home(home, group, told, messages).await;
+                push.deliver_to_home(home, group, request, messages).await;
                 drop(place);
             });
         }
@@ -335,14 +314,14 @@ impl Push {
 
     /// Sends news to a home repeatedly, until that home has sent the notifications or has stored
     /// that they are pending.
-    async fn tell_home(
+    async fn deliver_to_home(
         &self,
         home: Home,
         group: GroupId,
         mut news: AbsentNews,
         messages: Vec<Message>,
     ) {
-        let (mut pauses, start) = (AGAIN.iter(), Instant::now());
+        let (mut pauses, start) = (RETRY_DELAYS.iter(), Instant::now());
         while start.elapsed() < KEEP {
             let answer = self.cluster.tell_absent(news.clone()).await;
             let is_recent = answer.is_ok() && start.elapsed() < GATHER;
@@ -364,7 +343,7 @@ impl Push {
             }
             if !home.is_current(&*self.cluster_port) {
                 // A split has given some of the users another home.
-                return self.tell_later(group, messages, Some(home));
+                return self.requeue(group, messages, Some(home));
             }
             if is_recent {
                 continue;
@@ -387,14 +366,15 @@ impl Push {
         news: &AbsentNews,
         messages: Vec<Message>,
     ) {
-        self.note_untold(news.users.len());
+        let users = news.users.len() as u64;
+        self.untold.fetch_add(users, Ordering::Relaxed);
         if news.recalled.is_empty() {
-            self.tell_later(group, messages, Some(home));
+            self.requeue(group, messages, Some(home));
         }
     }
 
-    /// Queues messages for another call of [`Push::tell_members`].
-    pub(crate) fn tell_later(
+    /// Queues messages for another call of [`Push::fan_out_messages`].
+    pub(crate) fn requeue(
         &self,
         group: GroupId,
         mut messages: Vec<Message>,
@@ -419,6 +399,14 @@ fn decoded(entry: &SealedEntry) -> Option<(EntryHeader, &SealedEntry)> {
     Some((entry.decode_header().ok()?, entry))
 }
 
+/// The name of a group in notifications; empty for a direct chat, which shows the sender's name.
+pub(crate) fn shown_name(group: &GroupValue) -> String {
+    match group.kind() {
+        GroupKind::Direct => String::new(),
+        _ => group.name.clone(),
+    }
+}
+
 /// Builds the content of a notification. `header` is that of the original message, and `current` is
 /// its entry or that of its latest edit.
 fn content(header: &EntryHeader, current: &SealedEntry) -> NewMessage {
@@ -428,14 +416,8 @@ fn content(header: &EntryHeader, current: &SealedEntry) -> NewMessage {
         true => Bytes::copy_from_slice(bytes),
         false => Bytes::new(),
     };
-    let mut text = match header.cipher {
-        0 => {
-            Content::decode(current.body.clone())
-                .unwrap_or_default()
-                .text
-        }
-        _ => String::new(),
-    };
+    let content = (header.cipher == 0).then(|| Content::decode(current.body.clone()));
+    let mut text = content.and_then(Result::ok).unwrap_or_default().text;
     text.truncate(text.floor_char_boundary(TEXT_MAX));
     NewMessage {
         seq: header.seq,

@@ -5,7 +5,6 @@ use std::net::IpAddr;
 
 use folkmoot_actions::erasure::check_not_last_owner;
 
-use crate::passkey_sign_in::RECENT_MS;
 use crate::refusal::Refusal;
 use crate::sessions::SignedInUser;
 use crate::state::SignIn;
@@ -25,10 +24,9 @@ impl SignIn {
         let user = signed_in.user;
         check_not_last_owner(&*self.cluster_port, user).map_err(|_| Refusal::LastOwner)?;
         if signed_in.has_password && self.check_admits_password(user).is_ok() {
-            self.hash_of_right_password(user, password, client).await?;
-        } else if signed_in.session.created_ms + RECENT_MS < self.cluster_port.wall_ms() {
-            return Err(Refusal::SignInAgain);
+            self.verify_password_of(user, password, client).await?;
+            return Ok(());
         }
-        Ok(())
+        self.check_recent_sign_in(signed_in)
     }
 }

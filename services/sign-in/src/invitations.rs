@@ -8,7 +8,9 @@ use folkmoot_actions::commands::{self, NewGroup};
 use folkmoot_actions::{entrance, invite_holds, invites_of, kinds};
 use folkmoot_edge::auth::accounts::ACCOUNT_REALM;
 use folkmoot_wire::entry::SALT_LEN;
-use folkmoot_wire::proto::{Append, AskToJoin, Invite, JoinBody, Kind, SetInvite, command, row};
+use folkmoot_wire::proto::{
+    Append, AskToJoin, GroupValue, Invite, JoinBody, Kind, SetInvite, command,
+};
 use folkmoot_wire::row::RowKey;
 use folkmoot_wire::{
     ClientMsgId, Code, Fault, GroupId, MessageId, Slot, UserId, id_text, limits, text,
@@ -20,7 +22,7 @@ use crate::guesses::Attempt;
 use crate::refusal::Refusal;
 use crate::state::{SignIn, Source};
 
-/// What people see of a group before they create an account.
+/// A valid invitation link: the group that it leads to, and the account that it creates.
 pub struct Invitation {
     pub group: GroupId,
     pub name: String,
@@ -79,11 +81,8 @@ impl SignIn {
             let has_time = !(1..=now_ms).contains(&invite.account_until_ms);
             has_secret && has_time && invite.until_ms > now_ms
         });
-        let (Some(row::Value::Group(value)), Some(invite)) =
-            (value.and_then(|row| row.value), invite)
-        else {
-            return Err(Refusal::LinkEnded);
-        };
+        let value: Option<GroupValue> = value.and_then(|row| row.content());
+        let (value, invite) = value.zip(invite).ok_or(Refusal::LinkEnded)?;
         let may = UserId::from_slice(&invite.by).is_ok_and(|by| self.may_invite_accounts(by));
         if value.dissolved
             || (invite.accounts && !may)
@@ -125,7 +124,7 @@ impl SignIn {
     ) -> Result<Entered, Refusal> {
         let attempt = Attempt::by(client);
         self.guesses.count(&attempt, Instant::now())?;
-        let entered = self.enter(link, new, admit).await;
+        let entered = self.create_invited(link, new, admit).await;
         // A whole office may join from one address. Only guesses of links and of names count.
         if !matches!(entered, Err(Refusal::LinkEnded | Refusal::NameTaken)) {
             self.guesses.forgive(&attempt);
@@ -134,7 +133,7 @@ impl SignIn {
     }
 
     /// Does the work of `use_invitation`, without its rate limit.
-    async fn enter<F: Future<Output = Result<(), Fault>>>(
+    async fn create_invited<F: Future<Output = Result<(), Fault>>>(
         &self,
         link: &str,
         new: &NewAccount,
@@ -177,7 +176,7 @@ impl SignIn {
     ) -> Result<bool, Refusal> {
         // The user who took the link's last use has its kind already.
         if !invitation.is_used_up {
-            self.give_kind(invitation, user).await?;
+            self.apply_invited_kind(invitation, user).await?;
         }
         let joined = self.join(invitation, user, nick).await;
         joined.map_err(Refusal::LinkEnded.instead_of(Code::NotFound))
@@ -185,7 +184,7 @@ impl SignIn {
 
     /// Gives the future account the invitation's kind and expiry time, so that it never has more
     /// rights than these allow.
-    async fn give_kind(&self, invitation: &Invitation, user: UserId) -> Result<(), Fault> {
+    async fn apply_invited_kind(&self, invitation: &Invitation, user: UserId) -> Result<(), Fault> {
         let cluster_port = &*self.cluster_port;
         if !kinds::are_in_use(cluster_port.placement().state()) {
             return Ok(());

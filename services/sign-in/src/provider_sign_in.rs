@@ -23,9 +23,6 @@ use crate::refusal::Refusal;
 use crate::sessions::SignedInUser;
 use crate::state::{SignIn, Source};
 
-/// How long after a sign-in a person can attach a provider, in milliseconds. A thief of a session
-/// must not get a lasting way in.
-const RECENT_MS: u64 = 10 * 60_000;
 /// The purpose with which an ordinary pending sign-in is sealed.
 const PURPOSE: &str = "provider";
 /// The purpose with which a `state` is sealed that contains the URL of the second step of a
@@ -120,7 +117,7 @@ impl SignIn {
     ) -> Result<Departure, Refusal> {
         let now_ms = self.cluster_port.wall_ms();
         let pending = Pending::new(name, is_for_console, &self.random(), now_ms);
-        self.leave(oidc, PURPOSE, &pending).await
+        self.begin_redirect(oidc, PURPOSE, &pending).await
     }
 
     /// Begins a sign-in at a provider that a person wants to attach to their account.
@@ -133,44 +130,44 @@ impl SignIn {
         name: &str,
         signed_in: &SignedInUser,
     ) -> Result<Departure, Refusal> {
-        let now_ms = self.cluster_port.wall_ms();
-        if signed_in.session.created_ms + RECENT_MS < now_ms {
-            return Err(Refusal::SignInAgain);
-        }
+        self.check_recent_sign_in(signed_in)?;
         // A script in the page can sign in at a provider again without the person.
         if !signed_in.session.provider.is_empty() && self.has_role(signed_in.user) {
             let detail = "you have a role: sign in with your password first, or ask an owner";
             return Err(Refusal::OtherWay(detail));
         }
-        let credentials = self
-            .account(signed_in.user, Source::Home)
-            .await?
-            .credentials;
-        self.check_may_attach(&credentials, name)?;
-        let mut pending = Pending::new(name, false, &self.random(), now_ms);
+        self.check_may_attach(signed_in.user, name).await?;
+        let mut pending = Pending::new(name, false, &self.random(), self.cluster_port.wall_ms());
         pending.is_to_attach = true;
-        self.leave(oidc, &for_attaching(signed_in), &pending).await
+        self.begin_redirect(oidc, &for_attaching(signed_in), &pending)
+            .await
     }
 
     /// Refuses to attach a provider if another one already rechecks this account. Otherwise a
     /// person who has left that one could return through a provider that they attached themselves.
-    fn check_may_attach(&self, credentials: &CredentialsValue, name: &str) -> Result<(), Refusal> {
+    /// Returns the account's credentials.
+    async fn check_may_attach(
+        &self,
+        user: UserId,
+        name: &str,
+    ) -> Result<CredentialsValue, Refusal> {
+        let credentials = self.account(user, Source::Home).await?.credentials;
         let placement = self.cluster_port.placement();
         let decides = |other: &Provider| {
             other.name != name
                 && providers::recheck_seconds(other) > 0
-                && identity_at(credentials, other).is_some()
+                && identity_at(&credentials, other).is_some()
         };
         let detail = "your access depends on another provider: ask an owner to attach this one";
         match placement.state().providers.iter().any(decides) {
             true => Err(Refusal::OtherWay(detail)),
-            false => Ok(()),
+            false => Ok(credentials),
         }
     }
 
     /// Builds the URL that sends the person to the provider, and seals `pending` for `purpose`. At
     /// Keycloak, the URL may lead to the first of two steps.
-    async fn leave(
+    async fn begin_redirect(
         &self,
         oidc: &Oidc,
         purpose: &str,
@@ -264,10 +261,8 @@ impl SignIn {
         let (provider, finished) = self.receive(oidc, (&purpose, false), arrival).await?;
         let person = &finished.person;
         let credentials = self
-            .account(signed_in.user, Source::Home)
-            .await?
-            .credentials;
-        self.check_may_attach(&credentials, &provider.name)?;
+            .check_may_attach(signed_in.user, &provider.name)
+            .await?;
         let held = identity_at(&credentials, &provider);
         let former = match provider.subs_realm.as_str() {
             "" => None,
@@ -283,7 +278,7 @@ impl SignIn {
         self.link(signed_in.user, identity_of(&provider, person))
             .await?;
         if let Some(grant) = finished.grant
-            && let Err(fault) = self.give_token(signed_in, grant).await
+            && let Err(fault) = self.attach_grant(signed_in, grant).await
         {
             tracing::info!(%fault, user = %signed_in.user, "a person who has attached a provider must soon sign in there");
         }
@@ -292,7 +287,7 @@ impl SignIn {
 
     /// Adds the refresh token to the session in which a provider was attached. That session now
     /// depends on the provider, and with the token it lasts as long as one that began there.
-    async fn give_token(
+    async fn attach_grant(
         &self,
         signed_in: &SignedInUser,
         grant: ProviderGrant,

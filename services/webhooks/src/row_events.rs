@@ -44,6 +44,7 @@ fn may_be_imported(header: Option<&EntryHeader>, group: &GroupValue) -> bool {
     header.map_or(group.imported_messages > 0, |header| header.said_ms > 0)
 }
 
+/// Wraps `data` in a CloudEvent of this kind, and names the kind in `data` too.
 fn event(id: String, kind: &str, mut data: Value) -> Outgoing {
     data["kind"] = kind.into();
     let json = wrap(&id, kind, data);
@@ -95,8 +96,8 @@ impl Sender {
         }
         let (oldest_ms, mut has_sent) = (self.oldest_ms(since_ms), false);
         for (taken, key) in keys.iter().enumerate() {
-            let made = self.row_event(id, &group, *key, oldest_ms).await;
-            if let Some(event) = made.map_err(|why| NotTaken { taken, why })? {
+            let built = self.row_event(id, &group, *key, oldest_ms).await;
+            if let Some(event) = built.map_err(|why| NotTaken { taken, why })? {
                 let sent = self.send(&id, vec![event]).await;
                 sent.map_err(|NotTaken { why, .. }| NotTaken { taken, why })?;
                 has_sent = true;

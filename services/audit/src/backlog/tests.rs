@@ -14,7 +14,7 @@ fn entries_survive_a_restart_in_their_order_and_a_damaged_one_blocks_nothing() {
     for number in 1..=10 {
         backlog.push(&entry(number)).unwrap();
     }
-    backlog.remove(1);
+    backlog.remove(&[1]);
     fs::write(data.path().join("audit/2"), "{").unwrap();
     let backlog = Backlog::open(data.path());
     backlog.push(&entry(11)).unwrap();
@@ -34,7 +34,7 @@ async fn actions_leave_together_and_new_entries_wait_only_while_they_do() {
     }
     let takes = |_: Entry| ready(Ok::<(), Fault>(()));
     let refuses = |_: Entry| ready(Err::<(), Fault>(Code::Unavailable.into()));
-    let must_wait = || backlog.let_drain().now_or_never().is_none();
+    let must_wait = || backlog.wait_for_drain().now_or_never().is_none();
 
     assert_eq!(backlog.hand_over(takes).await, Ok(true));
     assert_eq!((backlog.count(), must_wait()), (20, true));

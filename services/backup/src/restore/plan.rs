@@ -25,7 +25,7 @@ use crate::repository::Reader;
 /// in milliseconds. It applies when the operator has not chosen a time.
 const SILENT_LOSS_MS: u64 = 10 * 60_000;
 
-/// What an operator asks for.
+/// The operator's options for a restore.
 #[derive(Debug, Clone, Copy, Default)]
 pub struct Wanted {
     /// The time to restore. `None` means the last time at which the backup has all shards.
@@ -42,7 +42,8 @@ pub struct Wanted {
     pub compares_states: bool,
 }
 
-/// How one shard gets to the wanted time.
+/// The state and the log from which one shard is restored.
+#[derive(Default)]
 pub(super) struct ShardPlan {
     /// The saved state to start from. With `None`, the shard starts as it was created: empty, or
     /// with the groups of its parent.
@@ -56,7 +57,7 @@ pub(super) struct ShardPlan {
     pub(super) state_bytes: u64,
 }
 
-/// What a restore will do.
+/// The time of a restore, and the objects of the backup that it loads.
 pub struct Plan {
     /// The result has what the cluster had committed up to this time.
     pub at_ms: u64,
@@ -139,7 +140,8 @@ impl Plan {
         let mut all_series = catalog.series.iter();
         let has_begun = |began_ms: u64| wanted.at_ms.is_none_or(|at_ms| began_ms <= at_ms);
         let found = all_series.rfind(|(series, _)| has_begun(series.began_ms));
-        let (_, shards) = found.ok_or_else(|| lacking("the backup has no data from that time"))?;
+        let no_data = || Lacking("the backup has no data from that time".to_owned());
+        let (_, shards) = found.ok_or_else(no_data)?;
         let ends = || shards.values().filter_map(ShardObjects::end_ms);
         let newest_ms = ends().max().unwrap_or(0);
         let at_ms = match wanted.at_ms {
@@ -158,13 +160,13 @@ impl Plan {
         };
         let is_chosen = wanted.at_ms.is_some() || wanted.accepts_loss;
         if !is_chosen && at_ms + SILENT_LOSS_MS < newest_ms {
-            planner.pass_lost_shards().await?;
+            planner.skip_lost_shards().await?;
         }
         let meta = planner.meta().await?;
         if !is_chosen && planner.at_ms + SILENT_LOSS_MS < newest_ms {
             let (all, some) = (format_rfc3339(planner.at_ms), format_rfc3339(newest_ms));
             let what = format!("the backup has all shards up to {all}, and some up to {some}");
-            return Err(lacking(what));
+            bail!(Lacking(what));
         }
         Ok(Self {
             shards: planner.all_shards(&meta).await?,
@@ -258,10 +260,6 @@ impl ShardPlan {
 #[error("{0}")]
 struct Lacking(String);
 
-fn lacking(what: impl Into<String>) -> anyhow::Error {
-    Lacking(what.into()).into()
-}
-
 struct Planner<'a> {
     reader: &'a Reader,
     catalog: &'a Catalog,
@@ -274,12 +272,9 @@ struct Planner<'a> {
 impl Planner<'_> {
     /// Moves the restore time forward, so that shards that were given up with their region do not
     /// limit it.
-    async fn pass_lost_shards(&mut self) -> anyhow::Result<()> {
-        let Some(meta_ms) = self
-            .shards
-            .get(&ShardId::META)
-            .and_then(ShardObjects::end_ms)
-        else {
+    async fn skip_lost_shards(&mut self) -> anyhow::Result<()> {
+        let meta_objects = self.shards.get(&ShardId::META);
+        let Some(meta_ms) = meta_objects.and_then(ShardObjects::end_ms) else {
             return Ok(());
         };
         self.at_ms = meta_ms;
@@ -379,13 +374,7 @@ impl Planner<'_> {
             (None, Some(None)) if objects.first_index().is_none_or(|first| first == 0) => 0,
             (None, Some(None)) if may_be_empty => {
                 self.short_shards.push((id, 0));
-                return Ok(ShardPlan {
-                    state: None,
-                    after: 0,
-                    log: nothing.chain(0),
-                    later_states: Vec::new(),
-                    state_bytes: 0,
-                });
+                return Ok(ShardPlan::default());
             }
             (None, _) => bail!(Lacking(format!(
                 "the backup has no complete state of shard {id} from before {}",
@@ -396,7 +385,7 @@ impl Planner<'_> {
         if log.until_ms < self.at_ms {
             ensure!(
                 self.wanted.accepts_loss,
-                Lacking(too_short(id, objects, &log))
+                Lacking(describe_shortfall(id, objects, &log))
             );
             self.short_shards.push((id, log.until_ms));
         }
@@ -447,7 +436,7 @@ fn lacks_end(objects: &ShardObjects) -> bool {
     Some(objects.chain(after).last) < objects.last_index()
 }
 
-fn too_short(id: ShardId, objects: &ShardObjects, log: &Chain) -> String {
+fn describe_shortfall(id: ShardId, objects: &ShardObjects, log: &Chain) -> String {
     match objects.last_index() {
         None => format!(
             "shard {id}, with its groups and users, is missing in the backup: it was not saved yet, or its objects were deleted"

@@ -25,7 +25,7 @@ pub struct Limits {
     pub kept_since_ms: u64,
 }
 
-/// What becomes of guests. In a cluster without kinds of users, everybody can join every open group.
+/// How an import treats guests. Without kinds of users, everybody can join every open group.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Guests {
     /// Guests stay in their groups, and all groups are closed.
@@ -36,7 +36,7 @@ pub enum Guests {
     Promote,
 }
 
-/// What an archive contains.
+/// The numbers of people, groups and messages in an archive.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize)]
 pub struct Totals {
     pub people: usize,
@@ -64,7 +64,7 @@ struct Line {
 pub struct Draft {
     /// The system within which the ids of people and groups are unique.
     pub source: String,
-    /// What the archive has and the pack will not.
+    /// The content of the archive that the pack leaves out, by reason.
     pub skipped: Skipped,
     /// The fields that no converter has used. Kept separate from `skipped`, so that they do not
     /// displace its reasons from the report.
@@ -248,10 +248,8 @@ impl Draft {
     /// Adds an attachment and its cover to the pack, and rewrites their paths from the archive's to
     /// the pack's. Leaves out files that are too large.
     pub(super) fn attach(&mut self, archive: &Archive, file: &mut File) {
-        if archive
-            .size(&file.path)
-            .is_some_and(|size| size > self.limits.largest_file)
-        {
+        let largest = self.limits.largest_file;
+        if archive.size(&file.path) > Some(largest) {
             file.url.clear();
             "file that is larger than `media_file_mb`".clone_into(&mut file.missing);
         }
@@ -260,7 +258,7 @@ impl Draft {
             archive.take(&in_archive);
             if archive
                 .size(&in_archive)
-                .is_some_and(|size| size <= self.limits.largest_file)
+                .is_some_and(|size| size <= largest)
             {
                 *path = format!("files/{in_archive}");
                 self.files.insert(in_archive);
@@ -356,12 +354,10 @@ impl Draft {
             }
         }
         let earliest_ms = self.lines.iter().map(|line| line.time_ms).min();
-        for (group, _) in self
-            .groups
-            .iter_mut()
-            .filter(|(group, _)| group.created_ms == 0)
-        {
-            group.created_ms = earliest_ms.unwrap_or(0);
+        for (group, _) in &mut self.groups {
+            if group.created_ms == 0 {
+                group.created_ms = earliest_ms.unwrap_or(0);
+            }
         }
     }
 

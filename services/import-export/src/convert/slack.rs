@@ -23,7 +23,7 @@ use crate::archive::Archive;
 use crate::format::{Group, Member, Message, MessageKind, Person, Role, Rules};
 use crate::json::{self, first_text, list, text};
 use changes::Changes;
-use files::{Shown, attachment, external_link, missing_external, preview};
+use files::{SeenFiles, attachment, external_link, missing_external, preview};
 use names::{PRIVATE_CHANNEL, note_author, note_bot, with_all_names, with_names};
 use teams::Affiliation;
 
@@ -31,8 +31,8 @@ const ORGANIZATION: &str = "org_users.json";
 const CHANNELS: &str = "channels.json";
 const DIRECT: &str = "dms.json";
 /// The file that lists the direct chats with more than two people.
-const SEVERAL: &str = "mpims.json";
-const LISTS: [&str; 4] = [CHANNELS, "groups.json", SEVERAL, DIRECT];
+const GROUP_DMS: &str = "mpims.json";
+const LISTS: [&str; 4] = [CHANNELS, "groups.json", GROUP_DMS, DIRECT];
 /// Suffixes of the message subtypes that report a change, and contain nothing that somebody wrote.
 const EVENTS: [&str; 12] = [
     "_join",
@@ -86,7 +86,7 @@ pub(super) fn read(archive: &mut Archive, draft: &mut Draft) -> anyhow::Result<(
                     None => add_group(draft, kind, &about)?,
                 };
                 groups.insert(id_of(&about).to_owned(), group);
-                of_several.extend((kind == SEVERAL).then_some(group));
+                of_several.extend((kind == GROUP_DMS).then_some(group));
                 if !has_all {
                     close(&mut draft.groups[group].0);
                 }
@@ -276,7 +276,7 @@ fn add_group(draft: &mut Draft, kind: &str, about: &Value) -> anyhow::Result<usi
         members.push(Member::new(&creator.id, Role::Owner));
     }
     let posters = list(&about["properties"]["posting_restricted_to"]["type"]);
-    let is_channel = ![DIRECT, SEVERAL].contains(&kind);
+    let is_channel = ![DIRECT, GROUP_DMS].contains(&kind);
     let setting = |field: &str| match is_channel {
         true => text(&about[field]["value"]).to_owned(),
         false => String::new(),
@@ -309,8 +309,7 @@ fn add_group(draft: &mut Draft, kind: &str, about: &Value) -> anyhow::Result<usi
 fn conversation(archive: &Archive, top: &str, group: usize, about: &Value) -> Conversation {
     let pins = list(&about["pins"]).iter();
     let pins = pins.map(|pin| text(&pin["id"]).to_owned()).collect();
-    let folders = [&about["name"], &about["id"]].map(|name| format!("{top}{}/", text(name)));
-    let [by_name, by_id] = folders;
+    let [by_name, by_id] = ["name", "id"].map(|field| format!("{top}{}/", text(&about[field])));
     let is_by_id = archive.paths(&by_name).is_empty() && !archive.paths(&by_id).is_empty();
     let folder = if is_by_id { by_id } else { by_name };
     Conversation {
@@ -354,19 +353,13 @@ fn read_days(
     draft: &mut Draft,
     conversation: &Conversation,
 ) -> anyhow::Result<()> {
-    let Conversation {
-        group,
-        folder,
-        pins,
-    } = conversation;
+    let (group, folder) = (conversation.group, &conversation.folder);
     let days = days_in(archive, folder);
     let (mut changes, mut changed) = (Changes::default(), BTreeSet::new());
     for path in &days {
-        archive.read(path, |file| {
-            json::each_item(file, |item| changes.note(&item))
-        })?;
+        each_record(archive, path, |item| changes.note(&item))?;
     }
-    let mut shown = Shown::default();
+    let mut shown = SeenFiles::default();
     for path in days {
         let fields = archive.read(&path, |file| {
             json::each_item(file, |item| {
@@ -390,8 +383,8 @@ fn read_days(
                 };
                 shown.note(&mut item);
                 let mut message = message(archive, draft, folder, &item);
-                message.pinned |= pins.contains(&message.id);
-                draft.add_edited(archive, *group, message, millis(&item["edited"]["ts"]))
+                message.pinned |= conversation.pins.contains(&message.id);
+                draft.add_edited(archive, group, message, millis(&item["edited"]["ts"]))
             })
         })?;
         if fields.is_object() && fields.get("messages").is_none() {

@@ -40,7 +40,7 @@ pub(super) struct NewEntry {
 
 /// What the import remembers about an entry that is in the log.
 #[derive(Clone, Copy)]
-struct Known {
+struct IndexedEntry {
     seq: u64,
     time_ms: u64,
     /// The last 8 bytes of the sender's id.
@@ -50,7 +50,7 @@ struct Known {
 }
 
 /// The last 8 bytes as a number, or 0 if there are fewer.
-fn short(sender: &[u8]) -> u64 {
+fn last_8_bytes(sender: &[u8]) -> u64 {
     sender
         .last_chunk()
         .map_or(0, |end| u64::from_be_bytes(*end))
@@ -68,10 +68,10 @@ pub(super) struct Log<'a> {
     pub(super) imported_ms: u64,
     /// Retention has deleted the entries up to this time.
     pub(super) cut_ms: u64,
-    by_key: BTreeMap<u64, Known>,
+    by_key: BTreeMap<u64, IndexedEntry>,
     /// For each thread whose first message is missing, the key of its first reply, which takes that
     /// message's place.
-    pub(super) stand_ins: BTreeMap<u64, u64>,
+    pub(super) substitute_roots: BTreeMap<u64, u64>,
     recalled: BTreeSet<u64>,
     /// Messages that were edited or recalled: their seq, and the key of the newest such entry.
     changed: BTreeMap<u64, u64>,
@@ -112,7 +112,7 @@ impl<'a> Log<'a> {
             imported_ms: 0,
             cut_ms: 0,
             by_key: BTreeMap::new(),
-            stand_ins: BTreeMap::new(),
+            substitute_roots: BTreeMap::new(),
             recalled: BTreeSet::new(),
             changed: BTreeMap::new(),
             departed: BTreeSet::new(),
@@ -150,23 +150,22 @@ impl<'a> Log<'a> {
             known.fingerprint = ContentFingerprint::of_body(&entry.body);
         }
         if header.said_ms > 0 && header.device != 0 {
-            self.stand_ins.insert(header.device, key);
+            self.substitute_roots.insert(header.device, key);
         }
-        if header.kind() == Kind::Recall {
-            self.recalled.insert(message);
-        }
-        if header.kind() == Kind::Message {
-            self.imported_ms = self.imported_ms.max(header.said_ms);
-        }
-        if header.kind() == Kind::Join {
-            let user = UserId::from_slice(&header.subject).or(UserId::from_slice(&header.sender));
-            self.joined.extend(user.ok().map(|user| (user, seq)));
-        }
-        if header.kind() == Kind::Profile
-            && let Ok(body) = ProfileBody::decode(entry.body.clone())
-            && let Some(open) = body.settings.and_then(|change| change.open)
-        {
-            self.is_opened_here = open;
+        match header.kind() {
+            Kind::Recall => _ = self.recalled.insert(message),
+            Kind::Message => self.imported_ms = self.imported_ms.max(header.said_ms),
+            Kind::Join => {
+                let user =
+                    UserId::from_slice(&header.subject).or(UserId::from_slice(&header.sender));
+                self.joined.extend(user.ok().map(|user| (user, seq)));
+            }
+            Kind::Profile => {
+                let body = ProfileBody::decode(entry.body.clone()).unwrap_or_default();
+                let open = body.settings.and_then(|change| change.open);
+                self.is_opened_here = open.unwrap_or(self.is_opened_here);
+            }
+            _ => {}
         }
         self.departed
             .extend(folkmoot_ports::removed_user(header).map(|(user, _)| user));
@@ -177,10 +176,10 @@ impl<'a> Log<'a> {
         if self.by_key.len() >= GROUP_MESSAGES {
             bail!("the group has more than {GROUP_MESSAGES} messages");
         }
-        let sender = short(sender);
+        let sender = last_8_bytes(sender);
         self.by_key.insert(
             key,
-            Known {
+            IndexedEntry {
                 seq,
                 time_ms,
                 sender,
@@ -215,7 +214,7 @@ impl<'a> Log<'a> {
     pub(super) fn may_edit(&self, key: u64, sender: &[u8]) -> bool {
         let known = self.by_key.get(&key);
         known.is_some_and(|known| {
-            known.sender == short(sender) && !self.recalled.contains(&known.seq)
+            known.sender == last_8_bytes(sender) && !self.recalled.contains(&known.seq)
         })
     }
 
@@ -307,7 +306,7 @@ impl<'a> Log<'a> {
             }
             let history = AddHistory {
                 after: self.last,
-                entries: self.placed(&lacking)?,
+                entries: self.assign_seqs(&lacking)?,
                 ..AddHistory::default()
             };
             match self.propose(history) {
@@ -320,7 +319,7 @@ impl<'a> Log<'a> {
 
     /// Prepares `entries` to follow `self.last`: gives them ids, and turns the keys by which they
     /// refer to other entries into seqs.
-    fn placed(&self, entries: &[&NewEntry]) -> Result<Vec<PastEntry>, Fault> {
+    fn assign_seqs(&self, entries: &[&NewEntry]) -> Result<Vec<PastEntry>, Fault> {
         let port = &self.services.cluster_port;
         let keys = entries.iter().map(|entry| entry.key);
         let new: BTreeMap<u64, u64> = keys.zip(self.last + 1..).collect();
@@ -359,22 +358,19 @@ impl<'a> Log<'a> {
         let op = command::Op::ForApplication(ForApplication {
             append: Some(Append {
                 id: MessageId { hlc, node }.to_bytes(),
-                client_msg_id: ClientMsgId::new(hlc, short(&salt)).to_bytes(),
+                client_msg_id: ClientMsgId::new(hlc, last_8_bytes(&salt)).to_bytes(),
                 salt: Bytes::copy_from_slice(&salt),
                 subject: user.to_bytes(),
                 ..append
             }),
             ..ForApplication::default()
         });
-        wait(patiently(|| port.propose(self.group, op.clone())))?;
+        self.services.propose(self.group, &op)?;
         self.catch_up()
     }
 
     pub(super) fn propose(&self, history: AddHistory) -> Result<(), Fault> {
-        let (port, op) = (
-            &self.services.cluster_port,
-            command::Op::AddHistory(history),
-        );
-        wait(patiently(|| port.propose(self.group, op.clone()))).map(drop)
+        let op = command::Op::AddHistory(history);
+        self.services.propose(self.group, &op)
     }
 }

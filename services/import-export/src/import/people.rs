@@ -473,7 +473,6 @@ impl Plan {
         let (sign_in, person) = (&services.sign_in, &self.person);
         let nick = nick(&person.name);
         let region = self.region();
-        let mut access = None;
         let user = match (&self.identity, self.user) {
             (Identity::User(user), _) => *user,
             (Identity::Account(_), Some(user)) | (Identity::Provider { .. }, Some(user)) => user,
@@ -486,8 +485,11 @@ impl Plan {
                 sign_in.provider_account(issuer, sub, &nick, region).await?
             }
             (Identity::Subject(sub), _) => {
-                access = Some(commands::set_sub(sub)?);
-                sign_in.resolve_in(&services.realm, sub, region).await?
+                let set = commands::set_sub(sub)?;
+                let user = sign_in.resolve_in(&services.realm, sub, region).await?;
+                let port = &services.cluster_port;
+                port.propose(user.self_group(), set).await?;
+                user
             }
             (Identity::Former, _) => {
                 let user = sign_in.resolve_in(FORMER_REALM, &self.mark, region).await?;
@@ -495,12 +497,7 @@ impl Plan {
                 user
             }
         };
-        if let Some(set) = access {
-            services
-                .cluster_port
-                .propose(user.self_group(), set)
-                .await?;
-        }
+
         self.give_kind(services, user).await?;
         sign_in.name_if_nameless(user, &nick).await?;
         Ok(user)
@@ -550,7 +547,7 @@ impl Plan {
 }
 
 /// A person of the pack, with the user who represents them in the cluster.
-pub(super) struct Resident {
+pub(super) struct MappedUser {
     pub(super) user: UserId,
     pub(super) nick: String,
     /// The person has left the source or cannot sign in, and is in no group.
@@ -562,14 +559,14 @@ pub(super) struct Resident {
 
 /// The people of the pack.
 pub(super) struct People {
-    by_id: BTreeMap<String, Resident>,
+    by_id: BTreeMap<String, MappedUser>,
     ids: BTreeMap<UserId, String>,
 }
 
 impl People {
     pub(super) fn new(plans: &[Plan]) -> Self {
         let residents = plans.iter().filter_map(|plan| {
-            let resident = Resident {
+            let resident = MappedUser {
                 user: plan.user?,
                 nick: nick(&plan.person.name),
                 is_former: plan.has_left || matches!(plan.identity, Identity::Former),
@@ -578,7 +575,7 @@ impl People {
             };
             Some((plan.person.id.clone(), resident))
         });
-        let by_id: BTreeMap<String, Resident> = residents.collect();
+        let by_id: BTreeMap<String, MappedUser> = residents.collect();
         let mut ids = BTreeMap::new();
         for (id, resident) in &by_id {
             if !resident.is_former || !ids.contains_key(&resident.user) {
@@ -590,11 +587,11 @@ impl People {
 
     /// Returns the person who is mapped to this user. If there are several, prefers one who has not
     /// left.
-    pub(super) fn of_user(&self, user: UserId) -> Option<&Resident> {
+    pub(super) fn of_user(&self, user: UserId) -> Option<&MappedUser> {
         self.get(self.ids.get(&user)?)
     }
 
-    pub(super) fn get(&self, id: &str) -> Option<&Resident> {
+    pub(super) fn get(&self, id: &str) -> Option<&MappedUser> {
         self.by_id.get(id)
     }
 

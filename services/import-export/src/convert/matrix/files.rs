@@ -9,7 +9,7 @@ use chrono::NaiveDate;
 use crate::archive::Archive;
 
 /// Time zones differ by multiples of this many seconds.
-const QUARTER: i64 = 15 * 60;
+const ZONE_STEP_SECONDS: i64 = 15 * 60;
 
 /// A file that a message names.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
@@ -26,12 +26,10 @@ pub(super) struct Wanted {
 /// Parses the end of a file name. Returns the local times, in seconds since 1970, that its
 /// ambiguous date can mean, and the number in `(COPY)`, which is 0 if the name has none.
 fn times(end: &str) -> (Vec<i64>, u32) {
-    let end = end.rsplit_once('.').map_or(
-        end,
-        |(start, ending)| {
-            if ending.contains(' ') { end } else { start }
-        },
-    );
+    let end = match end.rsplit_once('.') {
+        Some((start, extension)) if !extension.contains(' ') => start,
+        _ => end,
+    };
     let (end, copy) = end.rsplit_once(" (").unwrap_or((end, ""));
     let copy = copy.trim_end_matches(')').parse().unwrap_or(0);
     let parts = end.split(|c: char| !c.is_ascii_digit());
@@ -58,14 +56,14 @@ fn times(end: &str) -> (Vec<i64>, u32) {
 
 /// The files with the same prefix and size, and the messages that refer to such a file.
 #[derive(Default)]
-struct Alike<'a> {
+struct Candidates<'a> {
     wanted: Vec<&'a Wanted>,
     paths: Vec<String>,
     by_time: BTreeMap<i64, BTreeSet<(u32, String)>>,
 }
 
-fn index<'a>(archive: &Archive, wanted: &'a BTreeSet<Wanted>) -> Vec<Alike<'a>> {
-    let mut all: BTreeMap<&str, BTreeMap<Option<u64>, Alike>> = BTreeMap::new();
+fn index<'a>(archive: &Archive, wanted: &'a BTreeSet<Wanted>) -> Vec<Candidates<'a>> {
+    let mut all: BTreeMap<&str, BTreeMap<Option<u64>, Candidates>> = BTreeMap::new();
     for file in wanted {
         for prefix in &file.prefixes {
             let sizes = all.entry(prefix).or_default();
@@ -101,10 +99,8 @@ pub(super) fn find(archive: &Archive, wanted: &BTreeSet<Wanted>) -> BTreeMap<Str
     let fitting = |zone: i64| {
         all.iter().flat_map(move |alike| {
             alike.wanted.iter().filter_map(move |file| {
-                Some((
-                    *file,
-                    alike.by_time.get(&(file.time_ms / 1000 + zone * QUARTER))?,
-                ))
+                let local_seconds = file.time_ms / 1000 + zone * ZONE_STEP_SECONDS;
+                Some((*file, alike.by_time.get(&local_seconds)?))
             })
         })
     };
