@@ -349,7 +349,8 @@ export class Group extends GroupLive {
   }
   /**
    * Removes a message that waits or has failed, and recalls it if an attempt has arrived. Returns false if a server has
-   * confirmed it. Also returns false for a red packet that may be paid: that is removed, and fails with `outcome_unknown`.
+   * confirmed it. A red packet or a command for a bot (a text that begins with "/") cannot be recalled. If it may have been
+   * sent, which a client with a store can never rule out, it is removed and fails with `outcome_unknown`, and the result is false.
    */
   cancel(outgoing: Outgoing): boolean {
     return this.outbox.with("cancel", outgoing);

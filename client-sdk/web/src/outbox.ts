@@ -18,7 +18,7 @@ import { clientMsgIdText, hex, isEncrypted, newClientMsgId, randomBytes } from "
 import {
   ACCEPTED_ASK_MS, CANCELLED_LAST_LOOK_MS, CANCELLED_WATCH_MS, MARK_PAUSE_MAX_MS, OUTBOX_MAX, QUEUED_REQUEST_MS, SENDS_AT_ONCE,
 } from "./limits.ts";
-import { type Item, type ItemsHooks, type Note, OutboxItems } from "./outbox_items.ts";
+import { type Item, type ItemsHooks, type Note, OutboxItems, recordKey } from "./outbox_items.ts";
 import { markHeldUp, Preparation, type PreparationHost } from "./outbox_preparation.ts";
 import { type Action, type Anchor, CHANGE, errorFields, type Finisher, isMark, isUnprepared, type Waiting } from "./outbox_records.ts";
 import type { Session } from "./session.ts";
@@ -63,9 +63,15 @@ export function unlessOtherHistory(error: FolkmootError): void {
   if (error.message !== OTHER_HISTORY.message) throw error;
 }
 
-const mayBePaid = (): FolkmootError =>
-  new FolkmootError(LocalCode.OutcomeUnknown, "outcome_unknown", "the red packet may have been sent and paid", false);
+const outcomeUnknown = (record: Waiting): FolkmootError => {
+  const message = isPacket(record) ? "the red packet may have been sent and paid" : "a bot may have received the command";
+  return new FolkmootError(LocalCode.OutcomeUnknown, "outcome_unknown", message, false);
+};
 const isPacket = (record: Waiting): boolean => record.kind === "message" && record.packet !== undefined;
+/** Whether a message may be a command for a bot. Only the node knows the commands. */
+const mayBeCommand = (record: Waiting): boolean => record.kind === "message" && record.text.startsWith("/");
+/** Whether the group's home has refused a request for good. It remembers the client message id of that request. */
+const isRefusedByHome = (code: number): boolean => code >= 300 && code < 500;
 const cancelId = (clientMsgId: Uint8Array): string => `${CHANGE}cancel ${clientMsgIdText(clientMsgId)}`;
 const isWatch = (record: Waiting): record is Waiting & { kind: "cancel" } => record.kind === "cancel" && record.seq === 0;
 const makesEntry = ({ kind }: Waiting): boolean => ["message", "edit", "recall", "cancel", "join", "leave"].includes(kind);
@@ -76,7 +82,7 @@ const isReady = ({ record, state, isHeldUp }: Item): boolean => state === "sendi
  */
 const canShareRound = (item: Item): boolean => {
   const { record, clientMsgId } = item;
-  return record.kind === "message" && isReady(item) && clientMsgId === undefined && !record.text.startsWith("/") && record.packet === undefined;
+  return record.kind === "message" && isReady(item) && clientMsgId === undefined && !mayBeCommand(record) && !isPacket(record);
 };
 
 export class Outbox extends OutboxItems {
@@ -89,8 +95,8 @@ export class Outbox extends OutboxItems {
   /** By group and kind. A kind that the server puts off holds up no other. */
   readonly #pauses = new Map<string, Timer>();
   readonly #failures = new Map<string, number>();
-  /** The ids of the messages that this tab has cancelled before it knew of an attempt. Another tab may be making one. */
-  readonly #cancelled = new Set<string>();
+  /** The messages that this tab has cancelled, by `recordKey`, each with the ids of its watches. Another tab may make a further attempt. */
+  readonly #cancelled = new Map<string, Set<string>>();
   /** Wake the calls of `flush`. */
   readonly #flushes: (() => void)[] = [];
   #isLoading = false;
@@ -144,8 +150,7 @@ export class Outbox extends OutboxItems {
       this.#enter(item);
       return;
     }
-    // The group's home remembers the ids that it refused, so this message needs a new id.
-    const clientMsgId = code >= 300 && code < 500 ? undefined : item.clientMsgId;
+    const clientMsgId = isRefusedByHome(code) ? undefined : item.clientMsgId;
     void this.update(item, { clientMsgId, error: undefined, isAccepted: false });
     this.kick(item.record.group);
   }
@@ -169,15 +174,16 @@ export class Outbox extends OutboxItems {
     // Later messages do not wait for the backoff of this one.
     if (item.delayedBy !== undefined) this.#pause(`${group} message`, group, 0);
     // The home does not recall a red packet that holds money.
-    if (isPacket(item.record) && this.#mayArrive(item)) {
-      this.end(item, mayBePaid());
-      return false;
+    if (!isPacket(item.record)) {
+      if (this.#cancelled.size >= OUTBOX_MAX) this.#cancelled.delete(this.#cancelled.keys().next().value as string);
+      this.#cancelled.set(recordKey(item.record), new Set());
+      this.#watchCancelled(item.record);
     }
-    if (this.#cancelled.size >= OUTBOX_MAX) this.#cancelled.clear();
-    this.#cancelled.add(id);
-    this.#watchCancelled(item.record);
-    this.end(item, closedError("the message was cancelled"));
-    return true;
+    const isUncertain = (isPacket(item.record) || mayBeCommand(item.record)) && this.#mayArrive(item);
+    const error = isUncertain ? outcomeUnknown(item.record) : closedError("the message was cancelled");
+    if (isUncertain) item.error = error; // replaces an earlier refusal
+    this.end(item, error);
+    return !isUncertain;
   }
 
   /** A message of this user is in the log. */
@@ -308,15 +314,22 @@ export class Outbox extends OutboxItems {
     this.kick(item.record.group);
   }
 
-  /** Whether an attempt that no server has refused may have left the device, also from the tab that leads. */
-  #mayArrive({ clientMsgId, error }: Item): boolean {
-    if (clientMsgId === undefined) return error === undefined && (this.#isLoading || !this.#hooks.leads());
-    return error === undefined || error.code === LocalCode.OutcomeUnknown || this.closed !== undefined;
+  /**
+   * Whether a message may have reached a server, or may still do so. With a store, this client cannot rule that out:
+   * another client may have read the record and sent it, or may read it before it is deleted.
+   */
+  #mayArrive(item: Item): boolean {
+    return this.store !== undefined || item.unrefusedAttempts > 0;
   }
 
-  #watchCancelled({ id, group, clientMsgId }: Waiting): void {
-    if (clientMsgId === undefined || !this.#cancelled.delete(id)) return;
-    this.add(group, { kind: "cancel", seq: 0, time: Date.now() }, { id: cancelId(clientMsgId) });
+  /** If this tab has cancelled the message, adds a watch that recalls this attempt when it appears in the log. */
+  #watchCancelled(record: Waiting): void {
+    const { group, clientMsgId } = record;
+    const watches = this.#cancelled.get(recordKey(record));
+    const watchId = clientMsgId && cancelId(clientMsgId);
+    if (watches === undefined || watchId === undefined || watches.has(watchId)) return;
+    watches.add(watchId);
+    this.add(group, { kind: "cancel", seq: 0, time: Date.now() }, { id: watchId });
   }
 
   #sentWith(group: string, clientMsgId: Uint8Array): Item | undefined {
@@ -378,6 +391,7 @@ export class Outbox extends OutboxItems {
       if (session.alive && this.waits(item)) this.#failed(item, key, error);
     };
     const send = async (item: Item, follows: Uint8Array | undefined): Promise<void> => {
+      item.unrefusedAttempts++;
       try {
         this.#answered(item, key, await this.#hooks.transmit(session, item.record, follows));
       } catch (thrown) {
@@ -449,8 +463,9 @@ export class Outbox extends OutboxItems {
       return;
     }
     this.#failures.delete(key);
+    if (isRefusedByHome(error.code) && error.code !== Code.Expired) item.unrefusedAttempts--;
     // The home has forgotten the id, so it cannot tell whether an earlier attempt was paid.
-    if (isMessage) this.#refuse(item, isPacket(item.record) && error.code === Code.Expired ? mayBePaid() : error);
+    if (isMessage) this.#refuse(item, isPacket(item.record) && error.code === Code.Expired ? outcomeUnknown(item.record) : error);
     else this.end(item, error);
   }
 

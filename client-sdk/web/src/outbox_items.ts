@@ -52,6 +52,8 @@ export interface Item {
   kept?: Promise<void>;
   /** Whether this tab has a request for the item in flight. */
   isSending?: boolean;
+  /** The number of this client's attempts that the group's home has not refused. Any of them may have succeeded. */
+  unrefusedAttempts: number;
   /** The session whose server is known to have the same history of the group as the record refers to. */
   checkedIn?: Session | undefined;
   /** For a read mark: whether the tab that made it is connected, and so sends it itself. */
@@ -95,8 +97,8 @@ function outcome(): Pick<Item, "done" | "resolve" | "reject"> {
   return { done, resolve, reject };
 }
 
-/** The key of a record in `#ended`. It includes `order`, because a program can reuse a `handoverId`. */
-const endedKey = ({ id, order }: Waiting): string => `${id} ${order}`;
+/** Identifies a record also after it has left the outbox. It includes `order`, because a program can reuse a `handoverId`. */
+export const recordKey = ({ id, order }: Waiting): string => `${id} ${order}`;
 
 /** Whether an item is a message that has been sent, and for which no answer of a server is known. */
 const isUnanswered = ({ record, state }: Item): boolean =>
@@ -237,6 +239,7 @@ export abstract class OutboxItems {
       state: "sending" as const,
       seq: undefined,
       isHeldUp: false,
+      unrefusedAttempts: 0,
       isKept: isOwn && record.files !== undefined ? undefined : true,
       ...outcome(),
     };
@@ -378,7 +381,7 @@ export abstract class OutboxItems {
 
   /** Adopts a record from the store or another tab, unless this tab has a newer version or knows that it has ended. */
   #take(record: Waiting, isStored: boolean): Item | undefined {
-    if (this.closed !== undefined || this.#ended.has(endedKey(record))) return undefined;
+    if (this.closed !== undefined || this.#ended.has(recordKey(record))) return undefined;
     const known = this.waiting.get(record.id);
     if (known === undefined && !this.#hooks.serves(record.group)) return undefined;
     const item = known ?? this.itemOf(record, false);
@@ -416,7 +419,7 @@ export abstract class OutboxItems {
   /** Removes a record from memory and from the store. If there is a `result`, tells it to the other tabs. */
   #forget(record: Waiting, result?: number | FolkmootError): void {
     this.waiting.delete(record.id);
-    this.#ended.add(endedKey(record));
+    this.#ended.add(recordKey(record));
     if (this.#ended.size > OUTBOX_MAX) this.#ended.delete(this.#ended.values().next().value as string);
     // Each tab deletes the record itself, because its own write may come after another tab's deletion.
     const deleted = this.store?.deleteUnsent(record.id);

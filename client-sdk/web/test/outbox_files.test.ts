@@ -175,9 +175,11 @@ test("a red packet whose answer is lost waits through a reload and is sent once"
   assert.deepEqual(added(), ["luck"]);
 });
 
-test("a red packet counts as cancelled only if it cannot be paid, and later messages pass it", async (t) => {
-  const { w, open, added } = browser(t);
-  const { client, group } = await open();
+test("without a store, a red packet counts as cancelled if it cannot be paid, and later messages pass it", async (t) => {
+  const { w, added } = browser(t);
+  const client = w.connect();
+  await client.ready;
+  const group = client.group(GROUP);
   const post = (greeting: string) => group.post({ packet: { cents: 100, shares: 1, greeting } });
   w.edge.refuseSends = [Code.TooLarge, Code.Expired];
   const [refused, forgotten] = [post("refused"), post("forgotten")];
