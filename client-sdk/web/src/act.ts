@@ -1,5 +1,5 @@
 /** Sends entries that change something, such as a join or a ban. Each call is one attempt. */
-import { create } from "@bufbuild/protobuf";
+import { create, type DescMessage, type MessageInitShape, toBinary } from "@bufbuild/protobuf";
 import { whenOpen } from "./first_session.ts";
 import { SendSchema } from "./gen/folkmoot/v1/client_pb.ts";
 import type { Kind } from "./gen/folkmoot/v1/entry_pb.ts";
@@ -21,6 +21,10 @@ export interface Act {
   /** For an entry that is sent until a server answers. Default: a new one. */
   clientMsgId?: Uint8Array | undefined;
 }
+
+/** Encodes the body of an entry. */
+export const encodeBody = <Schema extends DescMessage>(schema: Schema, fields: MessageInitShape<Schema>): Uint8Array =>
+  toBinary(schema, create(schema, fields));
 
 /** Returns the seq of the new entry; 0 if the command makes no entry. */
 export async function act(session: Session, group: Uint8Array, kind: Kind, what: Act = {}): Promise<number> {

@@ -3,7 +3,7 @@ import { create } from "@bufbuild/protobuf";
 import { dataToWire, type AppData } from "./app_data.ts";
 import { splitSecret, withSecret } from "./file_secret.ts";
 import { AttachmentSchema, ContentSchema, type Attachment as WireAttachment, type Content } from "./gen/folkmoot/v1/entry_pb.ts";
-import { objectIdBytes, objectIdText } from "./ids.ts";
+import { objectIdBytes, objectIdText, objectIdIfAny } from "./ids.ts";
 import type { LinkPreview } from "./link_preview.ts";
 import { pollInWords, pollToWire, type NewPoll } from "./polls.ts";
 
@@ -58,7 +58,7 @@ export function attachmentOf(wire: WireAttachment): Attachment {
     object: objectIdText(wire.object), type: wire.type, name: wire.name, size: Number(wire.size),
     width: wire.width || undefined, height: wire.height || undefined, thumbhash: some(wire.thumbhash),
     duration: wire.durationMs || undefined, waveform: some(wire.waveform),
-    thumbnail: wire.thumbnail.length === 0 ? undefined : objectIdText(wire.thumbnail),
+    thumbnail: objectIdIfAny(wire.thumbnail),
   };
 }
 

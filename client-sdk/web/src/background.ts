@@ -36,10 +36,6 @@ export class Background {
     void this.#hooks.flush().then(() => this.#leaving === leaving && this.#sleep());
   }
 
-  flush(): Promise<unknown> {
-    return this.#hooks.flush();
-  }
-
   /** Falls asleep if the time for the last requests is over. */
   checkTime(): void {
     if (this.#leaving !== undefined && Date.now() >= this.#leaving.end) this.#sleep();

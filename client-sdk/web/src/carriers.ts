@@ -3,6 +3,7 @@
  * each has its length (4 bytes) before it. An empty one is a ping. The highest bit of the length marks the last one,
  * which has the code (2 bytes) and the reason of a close frame.
  */
+import { concatBytes } from "@noble/hashes/utils.js";
 import { FolkmootError, LocalCode, asError } from "./errors.ts";
 import { FRAME_MAX, HTTP_STREAM_MS } from "./limits.ts";
 import type { Socket, SocketConstructor } from "./session.ts";
@@ -46,7 +47,7 @@ abstract class ByteSocket implements Socket {
   }
 
   protected receive(chunk: Uint8Array): void {
-    let bytes = this.#rest.length === 0 ? chunk : concat([this.#rest, chunk]);
+    let bytes = this.#rest.length === 0 ? chunk : concatBytes(this.#rest, chunk);
     while (!this.#ended && bytes.length >= 4) {
       const view = new DataView(bytes.buffer, bytes.byteOffset);
       const size = view.getUint32(0);
@@ -65,12 +66,13 @@ abstract class ByteSocket implements Socket {
     this.onmessage?.({ data: message.buffer } as never);
   }
 
-  protected async receiveAll(stream: ReadableStream<Uint8Array>): Promise<void> {
+  protected async receiveAll(stream: ReadableStream<Uint8Array>, afterChunk?: () => void): Promise<void> {
     const reader = stream.getReader();
     for (;;) {
       const { value, done } = await reader.read();
       if (done || this.#ended) return;
       this.receive(value);
+      afterChunk?.();
     }
   }
 
@@ -93,24 +95,16 @@ abstract class ByteSocket implements Socket {
   }
 }
 
-function concat(parts: readonly Uint8Array[]): Uint8Array {
-  const all = new Uint8Array(parts.reduce((sum, part) => sum + part.length, 0));
-  let at = 0;
-  for (const part of parts) {
-    all.set(part, at);
-    at += part.length;
-  }
-  return all;
-}
-
+/** Derives the address of another carrier from that of the WebSocket. */
+const httpUrl = (webSocketUrl: string, path: string): string => webSocketUrl.replace(/^ws/, "http").replace(/\/v1\/ws$/, path);
 
 class WebTransportSocket extends ByteSocket {
   readonly #transport: WebTransport;
   #writer: WritableStreamDefaultWriter<Uint8Array> | undefined;
 
-  constructor(transport: WebTransport) {
+  constructor(url: string) {
     super();
-    this.#transport = transport;
+    this.#transport = new WebTransport(httpUrl(url, "/v1/wt"));
   }
 
   protected async run(): Promise<void> {
@@ -151,7 +145,7 @@ class HttpSocket extends ByteSocket {
 
   constructor(url: string) {
     super();
-    this.#url = url;
+    this.#url = httpUrl(url, "/v1/stream");
   }
 
   protected async run(): Promise<void> {
@@ -161,13 +155,7 @@ class HttpSocket extends ByteSocket {
     const timer = setTimeout(stop, HTTP_STREAM_MS);
     try {
       const response = await this.#fetch("", { method: "POST", signal: held.signal });
-      const reader = (response.body as ReadableStream<Uint8Array>).getReader();
-      for (;;) {
-        const { value, done } = await reader.read();
-        if (done || this.ended) return;
-        this.receive(value);
-        if (this.#session !== undefined) clearTimeout(timer);
-      }
+      return await this.receiveAll(response.body as ReadableStream<Uint8Array>, () => this.#session !== undefined && clearTimeout(timer));
     } catch (error) {
       if (this.#session !== undefined || !held.signal.aborted || this.ended) throw error;
     } finally {
@@ -211,7 +199,7 @@ class HttpSocket extends ByteSocket {
         // The server refuses a body that is larger than the largest message.
         let [count, size] = [1, this.#queue[0]?.length ?? 0];
         while (count < this.#queue.length && (size += this.#queue[count]?.length ?? 0) <= FRAME_MAX) count++;
-        const body = concat(this.#queue.splice(0, count));
+        const body = concatBytes(...this.#queue.splice(0, count));
         // `keepalive` delivers the last message of a page that is closed, but only if it is small.
         await this.#fetch(`/${this.#session}`, { method: "POST", body: body as BodyInit, keepalive: size < 10_000 });
       }
@@ -227,32 +215,14 @@ class HttpSocket extends ByteSocket {
   }
 }
 
-/** Returns a class for connections over a carrier; undefined if this platform does not have it. */
-function carrierSocket(carrier: Carrier, WebSocket: SocketConstructor | undefined): SocketConstructor | undefined {
-  // The address of the WebSocket tells that of the others.
-  const at = (url: string, path: string) => url.replace(/^ws/, "http").replace(/\/v1\/ws$/, path);
-  switch (carrier) {
-    case "websocket":
-      return WebSocket;
-    case "webtransport":
-      return "WebTransport" in globalThis ? class extends WebTransportSocket {
-        constructor(url: string) {
-          super(new WebTransport(at(url, "/v1/wt")));
-        }
-      } : undefined;
-    case "http":
-      return class extends HttpSocket {
-        constructor(url: string) {
-          super(at(url, "/v1/stream"));
-        }
-      };
-  }
-}
-
 /** Returns the classes for connections, the preferred one first. */
 export async function carrierSockets(carriers: readonly Carrier[], webSocket: () => Promise<SocketConstructor>): Promise<SocketConstructor[]> {
-  const WebSocket = carriers.includes("websocket") ? await webSocket() : undefined;
-  const sockets = carriers.flatMap((carrier) => carrierSocket(carrier, WebSocket) ?? []);
+  const available: Record<Carrier, SocketConstructor | undefined> = {
+    websocket: carriers.includes("websocket") ? await webSocket() : undefined,
+    webtransport: "WebTransport" in globalThis ? WebTransportSocket : undefined,
+    http: HttpSocket,
+  };
+  const sockets = carriers.flatMap((carrier) => available[carrier] ?? []);
   if (sockets.length > 0) return sockets;
   throw new FolkmootError(LocalCode.Closed, "no_carrier", `this platform has none of the carriers ${carriers.join(", ")}`, false);
 }

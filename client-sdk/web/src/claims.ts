@@ -1,11 +1,12 @@
 /** Reads the claims of a token. Only nodes verify it. */
+
+import { base64Decode } from "@bufbuild/protobuf/wire";
 import { blake3 } from "@noble/hashes/blake3.js";
 import { hex } from "./ids.ts";
 
 export function claimsOf(token: string): { exp?: unknown; iss?: unknown; sub?: unknown } {
   try {
-    const binary = atob((token.split(".")[1] ?? "").replace(/-/g, "+").replace(/_/g, "/"));
-    return { ...JSON.parse(new TextDecoder().decode(Uint8Array.from(binary, (sign) => sign.charCodeAt(0)))) };
+    return { ...JSON.parse(new TextDecoder().decode(base64Decode(token.split(".")[1] ?? ""))) };
   } catch {
     return {};
   }

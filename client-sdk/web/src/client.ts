@@ -1,6 +1,6 @@
 /** The client: it keeps one session open, reconnects after failures, and holds the groups. */
 import { Background } from "./background.ts";
-import { atMost, fullJitter } from "./backoff.ts";
+import { atMost, fullJitter, Sleeper } from "./backoff.ts";
 import { beginsCall } from "./calls/summary.ts";
 import { carrierSockets } from "./carriers.ts";
 import { fillList, openOutbox, outboxOf } from "./client_outbox.ts";
@@ -110,7 +110,7 @@ export class Folkmoot extends ClientRequests {
   /** The token of the last connection. */
   #lastToken: string | undefined;
   #changedSince: Uint8Array = new Uint8Array();
-  #wake: (() => void) | undefined;
+  readonly #sleeper = new Sleeper();
 
   private constructor(options: ConnectOptions) {
     super(options.random);
@@ -144,7 +144,7 @@ export class Folkmoot extends ClientRequests {
     void this.#owner.verdict.then((isOwner) => isOwner || this.#kept.leaveStore());
     this.#outbox = outboxOf(options.store, {
       groups: this.#groups, ...this.#marks, list: () => this.#conversations, random: this.#random,
-      leads: () => this.#tabs?.sendsOutbox !== false, serves: (group) => this.#gate !== undefined || !isEncrypted(group),
+      leads: () => this.#tabs?.leads !== false, serves: (group) => this.#gate !== undefined || !isEncrypted(group),
       // If the group was open before, the server answered that there is no such group. Ask again.
       joined: (group) => this.#session && this.#groups.get(group)?.attach(this.#session),
       emit: (name, event) => this.emit(name, event), upload: (group, file, about) => this.media(group).upload(file, about),
@@ -156,11 +156,7 @@ export class Folkmoot extends ClientRequests {
       random: this.#random,
     });
     this.#background = new Background({
-      flush: async () => {
-        await this.#storeOpened;
-        const groups = [...this.#groups.values()].map((group) => group.flush());
-        await Promise.all([this.#kept.saveNow(), this.#conversations?.flush(), ...this.#outbox.groups.map((id) => this.#outbox.flush(id)), ...groups]);
-      },
+      flush: () => this.#flushAll(),
       sleep: () => {
         this.#session?.goodbye();
         this.#opening?.end(disconnected("the app is in the background"));
@@ -437,7 +433,7 @@ export class Folkmoot extends ClientRequests {
   }
 
   #setAway(isAway: boolean): void {
-    if (isAway) for (const group of this.#groups.values()) group.sendMark();
+    if (isAway) for (const group of this.#groups.values()) group.outbox.hurry(true);
     if (isAway === this.#isAway) return;
     this.#isAway = isAway;
     this.#reportAway();
@@ -455,14 +451,20 @@ export class Folkmoot extends ClientRequests {
 
   /** Reconnects at once if the client is waiting to reconnect. In the background of a phone, it goes on waiting. */
   reconnectNow(): void {
-    this.#wake?.();
+    this.#sleeper.wake();
   }
 
   /** As `group.flush`, for all that this client has to send. Without a connection, that can take long. */
   async flush(): Promise<void> {
     // A store that the latest attempt has not unlocked has nothing that this client may send.
     if (this.#owner.isAwaited) await Promise.race([this.#storeOpened, this.#unlocking.catch(() => {})]);
-    if (!this.#owner.isAwaited || this.#outbox.groups.length > 0) await this.#background.flush();
+    if (!this.#owner.isAwaited || this.#outbox.groups.length > 0) await this.#flushAll();
+  }
+
+  async #flushAll(): Promise<void> {
+    await this.#storeOpened;
+    const groups = [...this.#groups.values()].map((group) => group.flush());
+    await Promise.all([this.#kept.saveNow(), this.#conversations?.flush(), ...this.#outbox.groups.map((id) => this.#outbox.flush(id)), ...groups]);
   }
 
   /**
@@ -471,7 +473,7 @@ export class Folkmoot extends ClientRequests {
    * store. The store of another user stays.
    */
   async signOut(): Promise<void> {
-    await atMost(SIGN_OUT_FLUSH_MS, this.#background.flush());
+    await atMost(SIGN_OUT_FLUSH_MS, this.#flushAll());
     const { isAwaited, isForeign } = this.#owner;
     if (isForeign && this.#error?.name === "wrong_store") return this.close();
     if (isAwaited || isForeign) throw disconnected("the client cannot tell whose store this is, so it has deleted nothing; `store.delete()` deletes it anyway");
@@ -496,7 +498,7 @@ export class Folkmoot extends ClientRequests {
     this.#session = undefined;
     this.#tabs?.close();
     this.#background.cancel();
-    this.#wake?.();
+    this.#sleeper.wake();
   }
 
   async #token(): Promise<string> {
@@ -556,7 +558,7 @@ export class Folkmoot extends ClientRequests {
     const { carriers, WebSocket } = this.#options;
     const wanted = carriers ?? (WebSocket === undefined ? this.#platform.carriers : ["websocket" as const]);
     const all = await carrierSockets(wanted, async () => WebSocket ?? this.#platform.webSocket());
-    const isBlocked = failures >= this.#edges.count || (this.#Socket !== undefined && this.#Socket !== all[0]);
+    const isBlocked = failures >= this.#edges.all.length || (this.#Socket !== undefined && this.#Socket !== all[0]);
     return isBlocked ? all : all.slice(0, 1);
   }
 
@@ -596,10 +598,9 @@ export class Folkmoot extends ClientRequests {
     while (this.#state !== "closed") {
       // In the background too, a token unlocks the store, so that it keeps what the application writes.
       if (this.#mayNotConnect() && !(this.#owner.isAwaited && failures === 0)) {
-        await new Promise<void>((resolve) => {
-          this.#wake = resolve;
-          this.#set("waiting");
-        });
+        const woken = this.#sleeper.sleep(); // first, because a listener of the state may wake it
+        this.#set("waiting");
+        await woken;
         attempt = 0;
         continue;
       }
@@ -641,7 +642,7 @@ export class Folkmoot extends ClientRequests {
       this.#set("waiting");
       // Wait as long as the server asks for, but at most a minute.
       const asked = Math.min(error.retryAfterMs, 6 * BACKOFF_CAP_MS);
-      await this.#sleep(asked + fullJitter(attempt++, this.#random));
+      await this.#sleeper.sleep(asked + fullJitter(attempt++, this.#random));
     }
   }
 
@@ -786,15 +787,5 @@ export class Folkmoot extends ClientRequests {
       this.#gate?.tell((engine) => engine.close());
     }
     this.emit("state", state);
-  }
-
-  #sleep(ms: number): Promise<void> {
-    return new Promise((resolve) => {
-      const timer = setTimeout(resolve, ms);
-      this.#wake = () => {
-        clearTimeout(timer);
-        resolve();
-      };
-    });
   }
 }

@@ -4,7 +4,7 @@ import type { ClientEvents, NewGroup } from "./client_types.ts";
 import type { ConversationFilter, ConversationPage, ConversationQuery, UnreadTotal } from "./conversation_query.ts";
 import type { Conversations } from "./conversations.ts";
 import { Emitter } from "./emitter.ts";
-import { asError, Code } from "./errors.ts";
+import { unlessNotFound } from "./errors.ts";
 import { whenOpen } from "./first_session.ts";
 import { CreateGroupSchema, type Groups, OpenDirectSchema, type Unread } from "./gen/folkmoot/v1/client_pb.ts";
 import type { Group } from "./group.ts";
@@ -81,13 +81,8 @@ export abstract class ClientRequests extends Emitter<ClientEvents> {
    * user may not know of it.
    */
   async findGroup(key: string): Promise<string | undefined> {
-    try {
-      const found = await this.request({ case: "findGroup", value: { key } }, "foundGroup");
-      return groupIdText(found.group);
-    } catch (error) {
-      if (asError(error).code !== Code.NotFound) throw error;
-      return undefined;
-    }
+    const found = await this.request({ case: "findGroup", value: { key } }, "foundGroup").catch(unlessNotFound);
+    return found && groupIdText(found.group);
   }
 
   /** Finds the people nearby who typed the same four digits, to enter one group with them. */

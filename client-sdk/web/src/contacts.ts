@@ -1,11 +1,8 @@
 /** The friends of the user, friend requests, and blocked users. */
-import { create } from "@bufbuild/protobuf";
+import { ChangeFeed } from "./change_feed.ts";
 import { Emitter } from "./emitter.ts";
-import { asError, LocalCode } from "./errors.ts";
-import { FirstPage } from "./first_page.ts";
-import { ContactState, GetContactsSchema, type Contact as WireContact, type Contacts as WireContacts } from "./gen/folkmoot/v1/contacts_pb.ts";
+import { ContactState, type Contact as WireContact, type Contacts as WireContacts } from "./gen/folkmoot/v1/contacts_pb.ts";
 import { groupIdText, hlcMillis, hlcText, sameBytes, selfGroupBytes, userIdText } from "./ids.ts";
-import { LIST_PAGES, LIST_RETRY_MS } from "./limits.ts";
 import { PresenceWatch } from "./presence.ts";
 import type { PushBody, Session } from "./session.ts";
 import type { Store } from "./store/store.ts";
@@ -101,7 +98,7 @@ export class Contacts extends Emitter<ContactsEvents> {
   readonly #known = new Map<string, Known>();
   #list: readonly Contact[] = [];
   #since = 0n;
-  readonly #first = new FirstPage<WireContacts>();
+  readonly #feed = new ChangeFeed<WireContacts>({ session: () => this.#session, restored: () => this.restored, update: (session) => this.#askAll(session) });
   /** The clock by which requests and invitations end: that of the last session. */
   #now: () => number = () => Date.now();
   #card: Card | undefined;
@@ -110,11 +107,6 @@ export class Contacts extends Emitter<ContactsEvents> {
   #watched: readonly string[] = [];
   #own: Uint8Array | undefined;
   #restored: Promise<void> | undefined;
-  #asking = false;
-  /** Changes may have been missed. */
-  #stale = true;
-  /** The server may have lost changes. */
-  #isDoubted = false;
 
   /** `Folkmoot` makes it. */
   constructor(store: Store | undefined, random: () => number) {
@@ -157,15 +149,13 @@ export class Contacts extends Emitter<ContactsEvents> {
 
   /** @internal Asks for what has changed, because changes may have been missed. `first`: the first page, from Welcome. */
   refresh(first?: WireContacts): void {
-    // Once the contacts are doubted, a page from before a push would undo it.
-    this.#first.keep(this.#isDoubted ? undefined : first);
-    this.#stale = true;
-    if (this.#restored !== undefined) void this.#ask();
+    this.#feed.setFirstPage(first);
+    if (this.#restored !== undefined) void this.#feed.refresh();
   }
 
   /** @internal Replaces the contacts with those that the server has, even with older ones. */
   readAgain(): void {
-    this.#isDoubted = true;
+    this.#feed.isDoubted = true;
     // The store must not keep the lost ones for a later visit.
     if (this.#store !== undefined) this.#use();
     this.refresh();
@@ -178,7 +168,7 @@ export class Contacts extends Emitter<ContactsEvents> {
 
   /** @internal Returns what Hello asks for. */
   asking(): { since: bigint } | undefined {
-    return this.#restored === undefined || this.#isDoubted ? undefined : this.#first.ask(this.#since);
+    return this.#restored === undefined ? undefined : this.#feed.helloRequest(this.#since);
   }
 
   /** @internal A session began. */
@@ -225,7 +215,7 @@ export class Contacts extends Emitter<ContactsEvents> {
   #use(): void {
     if (this.#restored !== undefined) return;
     this.#restored = this.#restore();
-    void this.#restored.then(() => this.#ask());
+    void this.#feed.refresh();
   }
 
   /** @internal Forgets what the store of another user had. */
@@ -236,7 +226,7 @@ export class Contacts extends Emitter<ContactsEvents> {
   }
 
   async #restore(): Promise<void> {
-    const kept = await this.#store?.contacts();
+    const kept = await this.#store?.list("contacts");
     if (kept === undefined) return;
     const { since, card, known } = JSON.parse(kept) as Kept;
     this.#since = BigInt(`0x${since}`);
@@ -244,48 +234,20 @@ export class Contacts extends Emitter<ContactsEvents> {
     this.#update(known);
   }
 
-  async #ask(): Promise<void> {
-    await this.#restored;
-    if (this.#asking) return;
-    this.#asking = true;
-    try {
-      while (this.#stale && this.#session !== undefined) {
-        this.#stale = false;
-        try {
-          await this.#askAll(this.#session);
-        } catch (thrown) {
-          const error = asError(thrown);
-          this.#stale = true;
-          // After a lost connection, the next session asks.
-          if (!error.temporary || error.code === LocalCode.Disconnected) return;
-          await new Promise((resolve) => setTimeout(resolve, Math.max(error.retryAfterMs, LIST_RETRY_MS)));
-        }
-      }
-    } finally {
-      this.#asking = false;
-    }
-  }
-
   async #askAll(session: Session): Promise<void> {
-    if (this.#isDoubted) {
-      this.#isDoubted = false;
+    if (this.#feed.isDoubted) {
+      this.#feed.isDoubted = false;
       this.#since = 0n;
       for (const [user, known] of this.#known) this.#known.set(user, { ...known, changed: DOUBTED });
     }
-    let [page, latest]: [Uint8Array, bigint] = [new Uint8Array(), this.#since];
-    for (let pages = 0; pages < LIST_PAGES; pages++) {
-      const value = create(GetContactsSchema, { since: this.#since, page });
-      const first = pages === 0 ? this.#first.take(this.#since) : undefined;
-      const answer = first ?? (await session.request({ case: "getContacts", value }, "contacts"));
+    const request = (page: Uint8Array) => session.request({ case: "getContacts", value: { since: this.#since, page } }, "contacts");
+    const latest = await this.#feed.readPages(this.#since, request, (answer) => {
       if (answer.card !== undefined) {
         const { name, unlisted = false, friendsOnly = false } = answer.card;
         this.#card = { name, unlisted, friendsOnly };
       }
-      if (answer.since > latest) latest = answer.since;
       this.#update(answer.contacts.map(knownOf));
-      page = answer.next;
-      if (page.length === 0) break;
-    }
+    });
     const lost = [...this.#known].filter(([, { changed }]) => changed === DOUBTED);
     for (const [user] of lost) this.#known.delete(user);
     if (lost.length > 0) this.#update([]);
@@ -295,7 +257,7 @@ export class Contacts extends Emitter<ContactsEvents> {
 
   #keep(): void {
     const kept: Kept = { since: hlcText(this.#since), card: this.#card, known: [...this.#known.values()] };
-    void this.#store?.keepContacts(JSON.stringify(kept));
+    void this.#store?.keepList("contacts", JSON.stringify(kept));
   }
 
   /** An answer can be older than a push. */

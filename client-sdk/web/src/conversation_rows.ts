@@ -10,8 +10,9 @@ import {
   hlcMillis,
   hlcText,
   isEncrypted,
-  objectIdText,
+  objectIdIfAny,
   sameBytes,
+  userIdOrEmpty,
   userIdText,
 } from "./ids.ts";
 import { LAST_LINE_MAX } from "./limits.ts";
@@ -21,8 +22,6 @@ import type { Own } from "./own.ts";
 import { hiddenUnread, isHidden } from "./own_values.ts";
 import type { Cursor } from "./roster.ts";
 import { notifyAbout } from "./settings.ts";
-
-const userText = (id: Uint8Array): string => (id.length === 0 ? "" : userIdText(id));
 
 /** What the list says about an encrypted last message that has no plain line. */
 function withoutLine({ entry, change = entry, sender }: NonNullable<GroupSummary["last"]>): Partial<LastLine> {
@@ -51,7 +50,7 @@ export function knownOf(summary: GroupSummary): Known {
     shown: {
       group: groupIdText(summary.group),
       name,
-      peer: userText(peer) || undefined,
+      peer: userIdOrEmpty(peer) || undefined,
       unread: Number(unread),
       mentions: Number(mentions) - countNamed(unreadMentions),
       applicants,
@@ -59,7 +58,7 @@ export function knownOf(summary: GroupSummary): Known {
       notify: notifyAbout(notify),
       pinned,
       hidden,
-      picture: picture.length === 0 ? undefined : objectIdText(picture),
+      picture: objectIdIfAny(picture),
       data: dataFromWire(summary.data),
       mentionsAll: Number(summary.atAll) - countForAll(unreadMentions),
       unreadMentions,
@@ -72,7 +71,7 @@ export function knownOf(summary: GroupSummary): Known {
       ...(isEncrypted(summary.group) && { waits: summary.waits }),
       last: last && {
         seq: Number(last.seq),
-        sender: userText(last.sender),
+        sender: userIdOrEmpty(last.sender),
         nick: last.nick,
         time: Number(last.saidMs) || hlcMillis(last.hlc),
         text: last.text,

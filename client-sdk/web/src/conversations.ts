@@ -1,5 +1,6 @@
 /** The list of the user's conversations, with their last lines and unread counts. */
 import { create, type MessageInitShape } from "@bufbuild/protobuf";
+import { backgroundTimeout, sleep } from "./backoff.ts";
 import { conversationOf, inOrder, knownOf, readCount, withNames } from "./conversation_rows.ts";
 import { HIDDEN_CHANGED, type Conversation, type Known, type LastLine, type Unsent } from "./conversation_types.ts";
 import { Emitter } from "./emitter.ts";
@@ -7,6 +8,7 @@ import { asError, LocalCode } from "./errors.ts";
 import type { Face } from "./faces.ts";
 import { GroupsSchema, type Groups, type GroupSummary } from "./gen/folkmoot/v1/client_pb.ts";
 import type { ListGroupsSchema } from "./gen/folkmoot/v1/conversations_pb.ts";
+import { allPages } from "./group_lists.ts";
 import { groupIdBytes, groupIdText } from "./ids.ts";
 import { LIST_PAGE_GROUPS, LIST_PAGES, LIST_PAUSE_MS, LIST_RETRY_MS, NAMED_GROUPS } from "./limits.ts";
 import { MarkedCounts } from "./marked_counts.ts";
@@ -75,7 +77,7 @@ export class Conversations extends Emitter<ConversationsEvents> {
     this.#session = session;
     this.#store = store;
     this.#own = own;
-    this.#restored = this.#restore().then(() => this.#kick());
+    this.#restored = this.#restore().then(() => void this.#run());
   }
 
   /** The conversations: the pinned ones first, and then the one with the newest message. */
@@ -115,7 +117,7 @@ export class Conversations extends Emitter<ConversationsEvents> {
   /** @internal Asks for the whole list again, because changes may have been missed. */
   refresh(): void {
     this.#allStale = true;
-    this.#kick();
+    void this.#run();
   }
 
   /** @internal Loads only this many of the newest conversations from now on. */
@@ -158,13 +160,13 @@ export class Conversations extends Emitter<ConversationsEvents> {
   /** @internal A group has news. */
   touch(group: string): void {
     this.#stale.add(group);
-    this.#kick();
+    void this.#run();
   }
 
   /** @internal An open group has news. The client asks only if it cannot compute the row. */
   advance(group: string, hidden = false): void {
     this.#news.set(group, hidden || this.#news.get(group) === true);
-    this.#kick();
+    void this.#run();
   }
 
   /** Returns false if only a server knows the row. */
@@ -232,11 +234,10 @@ export class Conversations extends Emitter<ConversationsEvents> {
   /** Only the home knows where the mentions are that a row does not list. Asks it when it has stored the read position. */
   #recount(group: string): void {
     clearTimeout(this.#recounts.get(group));
-    const timer = setTimeout(() => {
+    const timer = backgroundTimeout(() => {
       this.#recounts.delete(group);
       this.advance(group);
     }, CURSOR_LAG_MS);
-    (timer as { unref?: () => void }).unref?.();
     this.#recounts.set(group, timer);
   }
 
@@ -289,7 +290,7 @@ export class Conversations extends Emitter<ConversationsEvents> {
   }
 
   async #restore(): Promise<void> {
-    const kept = await this.#store?.groups();
+    const kept = await this.#store?.list("conversations");
     if (kept === undefined || this.#loaded || this.#groups.size > 0) return;
     this.#loaded = true;
     for (const known of JSON.parse(kept) as Known[]) this.#groups.set(known.shown.group, known);
@@ -298,18 +299,15 @@ export class Conversations extends Emitter<ConversationsEvents> {
 
   /** Stores the list without what the user has read since the server's answer: the app may end before the next one. */
   #keep(): void {
-    void this.#store?.keepGroups(JSON.stringify([...this.#groups.values()].map((known) => {
+    void this.#store?.keepList("conversations", JSON.stringify([...this.#groups.values()].map((known) => {
       const { shown, count } = known;
       const unread = Math.min(shown.unread, Math.max(0, count - readCount(known, this.#read.get(shown.group))));
       return { ...known, readTo: undefined, shown: { ...shown, unread, unreadMentions: this.#mentions.unread(shown.group, shown.unreadMentions) } };
     })));
   }
 
-  #kick(): void {
-    if (!this.#running) void this.#run();
-  }
-
   async #run(): Promise<void> {
+    if (this.#running) return;
     this.#running = true;
     try {
       for (;;) {
@@ -333,7 +331,7 @@ export class Conversations extends Emitter<ConversationsEvents> {
           this.#hasFailed = true;
           pause = LIST_RETRY_MS;
         }
-        await new Promise((resolve) => setTimeout(resolve, pause));
+        await sleep(pause);
       }
     } finally {
       this.#running = false;
@@ -386,15 +384,8 @@ export class Conversations extends Emitter<ConversationsEvents> {
     this.#show();
   }
 
-  async #askPinned(session: Session): Promise<Groups[]> {
-    const answers: Groups[] = [];
-    let page: Uint8Array = new Uint8Array();
-    do {
-      const answer = await this.#ask(session, { page, newestFirst: true, filter: { pinned: true } });
-      answers.push(answer);
-      page = answer.next;
-    } while (page.length > 0 && answers.length < LIST_PAGES);
-    return answers;
+  #askPinned(session: Session): Promise<Groups[]> {
+    return allPages((page) => this.#ask(session, { page, newestFirst: true, filter: { pinned: true } }));
   }
 
   async #askStale(session: Session): Promise<void> {
@@ -462,7 +453,7 @@ export class Conversations extends Emitter<ConversationsEvents> {
     }
     if (hasDropped && this.#loaded) this.#keep();
     clearTimeout(this.#expiry);
-    if (next < Infinity) ((this.#expiry = setTimeout(() => this.#show(), next)) as { unref?: () => void }).unref?.();
+    if (next < Infinity) this.#expiry = backgroundTimeout(() => this.#show(), next);
   }
 
   #show(): void {

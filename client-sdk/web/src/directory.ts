@@ -2,7 +2,7 @@
 import { create } from "@bufbuild/protobuf";
 import type { Folkmoot } from "./client.ts";
 import { type DirectoryEntry, GetDirectorySchema } from "./gen/folkmoot/v1/team_pb.ts";
-import { groupIdText, objectIdText, userIdText } from "./ids.ts";
+import { groupIdText, objectIdIfAny, userIdText } from "./ids.ts";
 
 export interface DirectoryQuery {
   /** A part of the name to search for. Case and accents are ignored. Default: list everything. */
@@ -39,9 +39,6 @@ export interface OpenGroup {
   readonly members: number;
 }
 
-const pictureOf = ({ picture }: DirectoryEntry): string | undefined =>
-  picture.length === 0 ? undefined : objectIdText(picture);
-
 /**
  * Lists the colleagues and the open groups of a team. The lists can be a minute old. The methods reject with
  * `forbidden` if there is no team or the user may not read the lists, and with `too_large` if the team has more than
@@ -56,27 +53,27 @@ export class Directory {
 
   /** Lists the colleagues, also this user. Guests, disabled and unlisted people are left out. */
   people(query: DirectoryQuery = {}): Promise<DirectoryPage<Colleague>> {
-    return this.#read(false, query, (entry) => {
-      const { id, name, status } = entry;
-      return { user: userIdText(id), name, picture: pictureOf(entry), status };
-    });
+    return this.#read(false, query, ({ id, name, status }) => ({ user: userIdText(id), name, status }));
   }
 
   /** Lists the groups that every colleague can join. */
   groups(query: DirectoryQuery = {}): Promise<DirectoryPage<OpenGroup>> {
-    return this.#read(true, query, (entry) => {
-      const { id, name, topic, members } = entry;
-      return { group: groupIdText(id), name, picture: pictureOf(entry), topic, members };
-    });
+    return this.#read(true, query, ({ id, name, topic, members }) => ({
+      group: groupIdText(id),
+      name,
+      topic,
+      members,
+    }));
   }
 
   async #read<Entry>(
     groups: boolean,
     { search = "", page = new Uint8Array(), limit = 0 }: DirectoryQuery,
     convert: (entry: DirectoryEntry) => Entry,
-  ): Promise<DirectoryPage<Entry>> {
+  ): Promise<DirectoryPage<Entry & { picture: string | undefined }>> {
     const value = create(GetDirectorySchema, { groups, search, page, limit });
     const { entries, next, total } = await this.#client.request({ case: "getDirectory", value }, "directory");
-    return { entries: entries.map(convert), next: next.length === 0 ? undefined : next, total };
+    const withPicture = (entry: DirectoryEntry) => ({ ...convert(entry), picture: objectIdIfAny(entry.picture) });
+    return { entries: entries.map(withPicture), next: next.length === 0 ? undefined : next, total };
   }
 }

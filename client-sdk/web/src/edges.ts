@@ -20,7 +20,8 @@ export class EdgeList {
   /** When the client has last left a node because it was silent. */
   leftSilentAt: number = -Infinity;
   readonly #configured: readonly string[];
-  readonly #url: (edge?: EdgeInfo) => string;
+  /** Returns the address of a node, or of any node without an argument. */
+  readonly url: (edge?: EdgeInfo) => string;
   readonly #key: string | undefined;
   readonly #platform: Platform;
   #order: string[];
@@ -28,9 +29,9 @@ export class EdgeList {
   constructor(urls: readonly string[], cluster: ClusterName | undefined, platform: Platform) {
     this.#platform = platform;
     this.follows = cluster !== undefined;
-    this.#url = typeof cluster === "function" ? cluster : (edge) => `wss://${edge?.address ?? withPort(cluster ?? "")}/v1/ws`;
+    this.url = typeof cluster === "function" ? cluster : (edge) => `wss://${edge?.address ?? withPort(cluster ?? "")}/v1/ws`;
     this.#key = typeof cluster === "string" ? `folkmoot edges of ${cluster}` : undefined;
-    this.#configured = this.follows ? [this.#url(), ...urls] : urls;
+    this.#configured = this.follows ? [this.url(), ...urls] : urls;
     if (this.#configured.length === 0) throw new TypeError("name the `cluster`, or at least one address in `urls`");
     this.#order = this.#with(this.#key === undefined ? [] : recall(platform, this.#key));
   }
@@ -45,11 +46,6 @@ export class EdgeList {
     return this.#order;
   }
 
-  /** Number of addresses. */
-  get count(): number {
-    return this.#order.length;
-  }
-
   /** Tries another address next. */
   firstFailed(): void {
     this.#order.push(this.#order.shift() as string);
@@ -58,13 +54,9 @@ export class EdgeList {
   /** Tries these nodes first from now on, and after a restart of the application. */
   recommend(edges: readonly EdgeInfo[]): void {
     if (!this.follows || edges.length === 0) return;
-    const urls = edges.map((edge) => this.#url(edge));
+    const urls = edges.map((edge) => this.url(edge));
     this.#order = this.#with(urls);
     if (this.#key !== undefined) remember(this.#platform, this.#key, urls);
-  }
-
-  url(edge: EdgeInfo): string {
-    return this.#url(edge);
   }
 
   #with(first: string[]): string[] {

@@ -1,9 +1,10 @@
 /** An edit replaces all of a message's content, so one that changes only the text must repeat the rest. */
-import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
-import { act } from "./act.ts";
+import { fromBinary } from "@bufbuild/protobuf";
+import { act, encodeBody } from "./act.ts";
 import { inWords } from "./attachments.ts";
+import { withRetries } from "./backoff.ts";
 import { readEntry } from "./entry.ts";
-import { asError, Code, encryptionError, FolkmootError } from "./errors.ts";
+import { Code, encryptionError, FolkmootError, refusalError } from "./errors.ts";
 import { ContentSchema, Kind } from "./gen/folkmoot/v1/entry_pb.ts";
 import { isEncrypted, sameBytes } from "./ids.ts";
 import { messagesOf } from "./messages.ts";
@@ -21,17 +22,13 @@ const PAUSES_MS = [0, 100, 400, 1_500];
  * Changes the text of a message, and returns the seq of the edit. A repeated call with the same client message id makes
  * no second edit.
  */
-export async function editText(...edit: Parameters<typeof editOnce>): Promise<number> {
-  for (const pauseMs of PAUSES_MS) {
-    try {
-      return await editOnce(...edit);
-    } catch (error) {
-      if (asError(error).code !== Code.Conflict) throw error;
-    }
-    edit[5] = undefined; // the home remembers that it has refused this id
-    await new Promise((resolve) => setTimeout(resolve, pauseMs));
-  }
-  return editOnce(...edit);
+export function editText(...edit: Parameters<typeof editOnce>): Promise<number> {
+  const attempt = () => editOnce(...edit);
+  return withRetries(attempt, ({ code }, failures) => {
+    if (code !== Code.Conflict) return undefined;
+    edit[5] = undefined; // the home remembers that it has refused this client message id
+    return PAUSES_MS[failures - 1];
+  });
 }
 
 async function editOnce(
@@ -58,18 +55,12 @@ async function editOnce(
     Number(header.target || header.seq) === seq;
   // The edit signs the content that it repeats, so that content must be this user's own.
   if (isEncrypted(group) && !isOwn)
-    throw new FolkmootError(
-      Code.Forbidden,
-      "forbidden",
-      "the present keys of this user have not signed the message",
-      false,
-    );
+    throw refusalError(Code.Forbidden, "the present keys of this user have not signed the message");
   const { kind, data, preview: oldPreview } = fromBinary(ContentSchema, openings.get(latest)?.content ?? latest.body);
   const preview = newPreview === undefined && oldPreview && text.includes(oldPreview.url) ? oldPreview : newPreview;
   const fallback = text === "" && message.attachments.length > 0;
   const words = fallback ? inWords(message.attachments) : text;
-  const content = create(ContentSchema, { text: words, fallback, kind, data, ...(preview && { preview }) });
-  const body = toBinary(ContentSchema, content);
+  const body = encodeBody(ContentSchema, { text: words, fallback, kind, data, ...(preview && { preview }) });
   return act(session, group, Kind.EDIT, {
     ...mentions,
     target: seq,

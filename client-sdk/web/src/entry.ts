@@ -11,7 +11,7 @@ import {
 import { dataFromWire, type AppData } from "./app_data.ts";
 import { NO_EXTRAS, attachmentOf, encryptedAttachmentOf, type Attachment } from "./attachments.ts";
 import { changeFromWire, type SettingsChange } from "./group_settings.ts";
-import { hlcMillis, messageIdText, sameBytes, userIdText } from "./ids.ts";
+import { hlcMillis, messageIdText, sameBytes, userIdOrEmpty } from "./ids.ts";
 import { HOLDS_PACKET, HOLDS_POLL } from "./limits.ts";
 import { previewOf, type LinkPreview } from "./link_preview.ts";
 import { openings, unreadable, type Signer, type Unreadable } from "./opened.ts";
@@ -162,8 +162,6 @@ export interface Entry {
   readonly header: EntryHeader;
 }
 
-const userText = (id: Uint8Array): string => (id.length === 0 ? "" : userIdText(id));
-
 type Body = Pick<Entry, "text" | "fallback" | "contentKind" | "data" | "attachments" | "preview" | "forwarded" | "forwardedFrom" | "poll" | "packet" | "settings" | "role" | "mutedUntil" | "bannedUntil" | "slowMode" | "unreadable" | "signer" | "proof">;
 const EMPTY: Body = { text: "", fallback: false, ...NO_EXTRAS, packet: undefined };
 
@@ -236,14 +234,14 @@ export function readEntry(sealed: SealedEntry): Entry {
     time: Number(header.saidMs) || hlcMillis(header.hlc),
     id: header.id.length === 0 ? "" : messageIdText(header.id),
     kind,
-    sender: userText(header.sender),
+    sender: userIdOrEmpty(header.sender),
     nick: header.nick,
-    subject: userText(header.subject),
+    subject: userIdOrEmpty(header.subject),
     ...body,
     erased,
-    mentions: header.mentions.map(userText),
+    mentions: header.mentions.map(userIdOrEmpty),
     mentionsAll: header.mentionsAll,
-    answers: userText(header.answers) || undefined,
+    answers: userIdOrEmpty(header.answers) || undefined,
     count: Number(header.count),
     atAll: Number(header.atAll),
     clientMsgId: header.clientMsgId,

@@ -58,6 +58,9 @@ export const encryptionError = (name: string, message: string, temporary = false
   new FolkmootError(LocalCode.Encryption, name, message, temporary);
 export const noEncryption = (): FolkmootError =>
   encryptionError("no_encryption", "this client has no encrypted conversations: pass the option `encryption`");
+/** Makes the error with which a server would refuse a request, for a check that the client does itself. */
+export const refusalError = (code: number, message: string): FolkmootError =>
+  new FolkmootError(code, FolkmootError.of(code).name, message, false);
 export const deadlineError = (): FolkmootError => FolkmootError.of(Code.Deadline);
 
 /** Whether the same request can succeed later, perhaps at another node. A node whose disk has failed ends its sessions. */
@@ -67,6 +70,11 @@ export const canSucceedLater = (error: FolkmootError): boolean => error.temporar
 export function ignorable<T>(result: Promise<T>): Promise<T> {
   result.catch(() => {});
   return result;
+}
+
+/** A handler for `catch` that turns `not_found` into undefined, and rethrows other errors. */
+export function unlessNotFound(error: unknown): undefined {
+  if (asError(error).code !== Code.NotFound) throw error;
 }
 
 /** Turns any thrown value into a FolkmootError. */

@@ -2,6 +2,7 @@
  * Drops messages from a group and from the store when they expire. Most clients never need this module, so it is loaded
  * with the first timer, period or floor.
  */
+import { backgroundTimeout } from "./backoff.ts";
 import type { Entry } from "./entry.ts";
 import type { EntryRow, Tables } from "./store/tables.ts";
 
@@ -37,10 +38,7 @@ const written = new WeakMap<ExpiringGroup, string>();
 /** Replaces the timer of `owner`. It does not keep a program running. */
 function runIn(owner: object, ms: number, run: () => void): void {
   clearTimeout(timers.get(owner));
-  if (ms === Infinity) return;
-  const timer = setTimeout(run, Math.min(ms, WAIT_MAX_MS));
-  (timer as { unref?: () => void }).unref?.();
-  timers.set(owner, timer);
+  if (ms !== Infinity) timers.set(owner, backgroundTimeout(run, Math.min(ms, WAIT_MAX_MS)));
 }
 
 /** Drops what has expired in a group, now and later. `keepFor` is undefined until a server has named the period. */

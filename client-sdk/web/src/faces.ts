@@ -1,6 +1,7 @@
 /** Caches the users' names and pictures ("faces") that a server has sent along with messages. */
+import { remember } from "./collections.ts";
 import type { Person } from "./gen/folkmoot/v1/client_pb.ts";
-import { objectIdText, userIdText } from "./ids.ts";
+import { objectIdIfAny, userIdText } from "./ids.ts";
 import { FACES_MAX } from "./limits.ts";
 
 /** The name and picture that a message shows for its sender. */
@@ -14,7 +15,7 @@ export interface Face {
 
 export const faceOf = ({ name, picture, erased }: Person): Face => ({
   name,
-  picture: picture.length === 0 ? undefined : objectIdText(picture),
+  picture: objectIdIfAny(picture),
   ...(erased && { erased }),
 });
 
@@ -34,12 +35,7 @@ export class Faces {
       const before = this.known.get(user);
       const isSame = before?.name === face.name && before.picture === face.picture && before.erased === face.erased;
       if (!isSame) changed.set(user, face);
-      this.known.delete(user);
-      this.known.set(user, isSame ? before : face);
-    }
-    for (const oldest of this.known.keys()) {
-      if (this.known.size <= FACES_MAX) break;
-      this.known.delete(oldest);
+      remember(this.known, user, isSame ? before : face, FACES_MAX);
     }
     if (changed.size > 0) this.#changed(changed);
   }

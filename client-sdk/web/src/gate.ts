@@ -49,7 +49,7 @@ export class Gate implements SessionGate {
    */
   storedDevice(): Promise<bigint | undefined> {
     return this.engine()
-      .then((engine) => engine.storedDevice())
+      .then((engine) => engine.device.storedId())
       .catch(() => undefined);
   }
 
@@ -58,7 +58,7 @@ export class Gate implements SessionGate {
    * the keys could otherwise be outdated by the time it is.
    */
   asksForKeys(): boolean {
-    this.#loaded?.askingForKeys();
+    this.#loaded?.device.asking();
     return this.#loaded !== undefined;
   }
 

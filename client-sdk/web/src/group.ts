@@ -3,7 +3,7 @@ import { dataToWire, type AppData } from "./app_data.ts";
 import { Bots, type SlashCommand } from "./bots.ts";
 import { forgetIfDeleted } from "./deleted_groups.ts";
 import type { Entry } from "./entry.ts";
-import { Code, FolkmootError } from "./errors.ts";
+import { Code, FolkmootError, ignorable } from "./errors.ts";
 import { whenOpen } from "./first_session.ts";
 import type { Activated, Bump, Deliver, Gap, GroupInfo, GroupProfile, Opening, Resume, RowsChanged, Tentative } from "./gen/folkmoot/v1/client_pb.ts";
 import type { Presences } from "./gen/folkmoot/v1/watch_pb.ts";
@@ -418,12 +418,12 @@ export class Group extends GroupLive {
 
   /** Changes settings of the group. Resolves when a server has accepted this. Rejects after 30 seconds without success. */
   async set(change: SettingsChange): Promise<void> {
-    await this.#refreshSettings(this.requestQueue.set(changeToWire(change)));
+    await this.#refreshSettings(this.requestQueue.add({ case: "changeSettings", value: { group: this.#bytes, change: changeToWire(change) } }, "sent"));
   }
 
   /** Replaces your own data of the group: at most 1 KiB as JSON; null removes it. For admins. Resolves and rejects like `set`. */
   async setData(data: AppData | null): Promise<void> {
-    await this.#refreshSettings(this.requestQueue.setData(dataToWire(data)));
+    await this.#refreshSettings(this.requestQueue.add({ case: "setGroupData", value: { group: this.#bytes, data: dataToWire(data) } }, "sent"));
   }
 
   async #refreshSettings(change?: Promise<unknown>): Promise<void> {
@@ -452,7 +452,7 @@ export class Group extends GroupLive {
    * Resolves when a server has accepted this, even if the client has to reconnect first. With a store, the mark survives a reload.
    */
   markRead(seq: number = this.tip?.seq ?? 0): Promise<void> {
-    return this.#position.read(seq);
+    return ignorable(this.#position.mark(seq));
   }
 
   /**
@@ -461,7 +461,7 @@ export class Group extends GroupLive {
    * With `keepMentions`, the mentions stay unread until `markMentionsSeen` names them.
    */
   markSeen(seq: number = this.tip?.seq ?? 0, { keepMentions = false }: { keepMentions?: boolean } = {}): void {
-    this.#position.seen(seq, keepMentions);
+    void ignorable(this.#position.mark(seq, { canWait: true, keepsMentions: keepMentions }));
   }
 
   /**
@@ -470,11 +470,6 @@ export class Group extends GroupLive {
    */
   markMentionsSeen(seqs: readonly number[]): void {
     this.#position.seenMentions(seqs);
-  }
-
-  /** @internal */
-  sendMark(): void {
-    this.outbox.hurry(true);
   }
 
   /** Reads how far these users have read. Without `users`, it reads the cursors of all members of a small group. */
@@ -542,7 +537,7 @@ export class Group extends GroupLive {
 
   /** @internal Forgets what the store of another user had. */
   forget(): void {
-    this.#sync.forget();
+    this.#sync.reset();
   }
 
   /** @internal */
@@ -685,7 +680,8 @@ export class Group extends GroupLive {
       case "signals":
         return this.takeSignals(body.value as Signals);
       case "tentative":
-        return this.#tell(body.value as Tentative);
+        this.#tentative.take(body.value as Tentative, this.outgoing);
+        return this.emit("tentative", this.tentative);
       case "accessLost":
         this.#setLost(FolkmootError.of((body.value as { code: number }).code));
     }
@@ -696,7 +692,7 @@ export class Group extends GroupLive {
     if (why?.code === Code.NotFound && this.#session && (this.#store || this.entries.length > 0)) {
       forgetIfDeleted(this.#session, [this.id], () => {
         this.#forgetHistory();
-        this.#sync.forget();
+        this.#sync.reset();
       });
     }
     if (why !== undefined) this.loseAccess(why, () => this.#outside && this.#session && this.attach(this.#session));
@@ -707,7 +703,7 @@ export class Group extends GroupLive {
   /** @internal Stops this group for good. The outbox goes on, and all else that waits for a session fails with `why`. */
   shut(why: FolkmootError): void {
     this.#stopped = this.outbox.refusal = why;
-    this.sendMark();
+    this.outbox.hurry(true);
     this.detach();
     this.requestQueue.close(why);
   }
@@ -721,11 +717,6 @@ export class Group extends GroupLive {
   protected need(): Session {
     if (this.#stopped !== undefined) throw this.#stopped;
     return this.#session ?? this.#need();
-  }
-
-  #tell(push: Tentative): void {
-    this.#tentative.take(push, this.outgoing);
-    this.emit("tentative", this.tentative);
   }
 
   #appended(entries: readonly Entry[]): void {

@@ -40,7 +40,7 @@ export async function allPages<T extends { readonly next: Uint8Array }>(read: (p
     pages.push(page);
     if (page.next.length === 0) return pages;
   }
-  throw protocolError(`the list of groups has more than ${LIST_PAGES} pages`);
+  throw protocolError(`a list has more than ${LIST_PAGES} pages`);
 }
 
 const countsOf = ({ group, unread, mentions, atAll }: Omit<Unread["groups"][number], "$typeName">): GroupUnread => (

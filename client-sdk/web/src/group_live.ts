@@ -6,7 +6,7 @@ import type { Activated } from "./gen/folkmoot/v1/client_pb.ts";
 import type { Signals } from "./gen/folkmoot/v1/live_pb.ts";
 import { GroupRequests } from "./group_requests.ts";
 import type { GroupOptions, OpenOptions } from "./group_types.ts";
-import { userIdText } from "./ids.ts";
+import { userIdOrEmpty } from "./ids.ts";
 import type { IncomingHost } from "./incoming/host.ts";
 import { WATCH_AGAIN_MAX_MS, WATCH_AGAIN_MS } from "./limits.ts";
 import type { GrowingTexts } from "./live/growing_texts.ts";
@@ -168,7 +168,7 @@ export abstract class GroupLive extends GroupRequests {
   protected takeSignals({ counts, values, pieces, viewers }: Signals): void {
     if (counts.length > 0) this.emit("counts", new Map(counts.map(({ name, count }) => [name, Number(count)])));
     for (const { sender, name, value } of values) {
-      this.emit("value", { sender: sender.length === 0 ? "" : userIdText(sender), name, value });
+      this.emit("value", { sender: userIdOrEmpty(sender), name, value });
     }
     if (viewers !== undefined && Number(viewers) !== this.#viewers) {
       this.#viewers = Number(viewers);

@@ -1,4 +1,5 @@
 /** An open group's side of the client's outbox: adds items to it, and shows the waiting ones in the group's view. */
+import { backgroundTimeout } from "./backoff.ts";
 import type { Entry } from "./entry.ts";
 import type { FolkmootError } from "./errors.ts";
 import { hex } from "./ids.ts";
@@ -18,9 +19,6 @@ import type { Timeline } from "./timeline.ts";
 import type { View } from "./view.ts";
 
 const anchorOf = ({ seq, chain }: Entry): Anchor => ({ seq, chain: hex(chain) });
-
-/** A timer that keeps no process alive. */
-const later = (run: () => void, ms: number): void => void (setTimeout(run, ms) as { unref?: () => void }).unref?.();
 
 export class GroupOutbox {
   /** The session whose server has confirmed the timeline. */
@@ -123,10 +121,10 @@ export class GroupOutbox {
         record.kind === "vote"
           ? view.expectVote(record.seq, record.choices)
           : view.expectReaction(record.seq, record.emoji, record.on);
-      done.then(() => later(end, REACTION_ECHO_MS), end);
+      done.then(() => backgroundTimeout(end, REACTION_ECHO_MS), end);
     } else if ((record.kind === "edit" || record.kind === "recall") && !item.isSlow) {
       // The connection may be lost without the client knowing it yet.
-      later(() => {
+      backgroundTimeout(() => {
         if (item.state !== "sending" || !this.#outbox.of(this.#id).includes(item)) return;
         item.isSlow = true;
         this.#showTexts(view);

@@ -1,17 +1,10 @@
 /** Changes and applies the user's private state of one open group, such as hidden messages and a mute. */
 import type { OwnChange } from "./group_types.ts";
-import { HIDE_AT_ONCE } from "./limits.ts";
 import type { Own } from "./own.ts";
 import { isHidden } from "./own_values.ts";
 import type { RequestQueue } from "./request_queue.ts";
 import type { Settings } from "./settings.ts";
 import type { View } from "./view.ts";
-
-export async function hideMessages(own: Own, queue: RequestQueue, seqs: readonly number[]): Promise<void> {
-  for (let at = 0; at < seqs.length; at += HIDE_AT_ONCE) {
-    own.take(await queue.keep({ hide: seqs.slice(at, at + HIDE_AT_ONCE).map(BigInt) }));
-  }
-}
 
 /**
  * Hides from a view the messages that the user has deleted. A new device hides all messages until it knows which those

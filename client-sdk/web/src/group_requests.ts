@@ -1,10 +1,11 @@
 /** The methods of a group that only send requests to a server, and change none of the group's local state. */
+import { chunks } from "./collections.ts";
 import { Emitter } from "./emitter.ts";
 import { whenOpen } from "./first_session.ts";
-import { hideMessages } from "./group_own.ts";
 import type { GroupSettings } from "./group_settings.ts";
 import type { GroupEvents, GroupOptions } from "./group_types.ts";
 import { groupIdText, newClientMsgId, userIdBytes } from "./ids.ts";
+import { HIDE_AT_ONCE } from "./limits.ts";
 import type {
   MemberPage,
   MemberQuery,
@@ -47,8 +48,10 @@ export abstract class GroupRequests extends Emitter<GroupEvents> {
   protected abstract loaded(seq: number): Message | undefined;
 
   /** Deletes messages for this user, on all devices. Nobody else notices. Resolves and rejects like `set`. */
-  hide(seqs: readonly number[]): Promise<void> {
-    return hideMessages(this.#own, this.requestQueue, seqs);
+  async hide(seqs: readonly number[]): Promise<void> {
+    for (const some of chunks(seqs, HIDE_AT_ONCE)) {
+      this.#own.take(await this.requestQueue.keep({ hide: some.map(BigInt) }));
+    }
   }
 
   /**
@@ -63,7 +66,7 @@ export abstract class GroupRequests extends Emitter<GroupEvents> {
 
   /** Closes a poll for good. Only its author and admins can do this. */
   async closePoll(seq: number): Promise<void> {
-    await this.requestQueue.closePoll(seq);
+    await this.requestQueue.add({ case: "endPoll", value: { group: this.#bytes, seq: BigInt(seq) } }, "ok");
   }
 
   /**
@@ -71,7 +74,8 @@ export abstract class GroupRequests extends Emitter<GroupEvents> {
    * late. A second call returns the same share.
    */
   async take(seq: number): Promise<number | undefined> {
-    const { cents } = await this.requestQueue.take(seq);
+    const value = { group: this.#bytes, seq: BigInt(seq) };
+    const { cents } = await this.requestQueue.add({ case: "takeShare", value }, "taken");
     return cents === 0n ? undefined : Number(cents);
   }
 

@@ -7,7 +7,7 @@ import {
 import { dataFromWire, type AppData } from "./app_data.ts";
 import { attachmentOf, toWire, type Attachment } from "./attachments.ts";
 import { Code, FolkmootError } from "./errors.ts";
-import { objectIdText, userIdText } from "./ids.ts";
+import { userIdText, objectIdIfAny } from "./ids.ts";
 import type { Session } from "./session.ts";
 
 /** What members may do. The owner and admins may do all of this at any time. */
@@ -209,7 +209,7 @@ export class LiveSettings {
       rules: rulesOf(value.rules),
       keepFor: Number(value.keepMs),
       keepMessages: Number(value.keepMessages),
-      picture: value.picture.length === 0 ? undefined : objectIdText(value.picture),
+      picture: objectIdIfAny(value.picture),
       key: value.key || undefined,
       data: dataFromWire(value.data),
       dissolved: value.dissolved,

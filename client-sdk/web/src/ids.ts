@@ -82,6 +82,8 @@ function placedBytes(text: string, what: string, classes: string): Uint8Array {
 
 /** Returns the text of a user id. Throws a TypeError if the bytes are not a user id. */
 export const userIdText = (id: Uint8Array): string => placedText(id, "user id", "u");
+/** Like `userIdText`, but returns an empty text for the empty id, which stands for the system. */
+export const userIdOrEmpty = (id: Uint8Array): string => (id.length === 0 ? "" : userIdText(id));
 /** Returns the bytes of a user id. Throws a TypeError if the text is not a user id. */
 export const userIdBytes = (text: string): Uint8Array => placedBytes(text, "user id", "u");
 /** Returns the text of the id of a group of any kind. Throws a TypeError if the bytes are not a group id. */
@@ -124,6 +126,9 @@ export function objectIdText(id: Uint8Array): string {
   if (id.length !== OBJECT_ID_LEN) throw new TypeError(`an object id is ${OBJECT_ID_LEN} bytes, got ${id.length}`);
   return `f${base32Encode(id)}`;
 }
+
+/** Like `objectIdText`, but returns undefined for the empty id, which stands for no file. */
+export const objectIdIfAny = (id: Uint8Array): string | undefined => (id.length === 0 ? undefined : objectIdText(id));
 
 /** Returns the bytes of the id of an uploaded file. Throws a TypeError if the text is not such an id. */
 export function objectIdBytes(text: string): Uint8Array {

@@ -1,5 +1,6 @@
 /** The user's mentions, answers and followed threads in all groups. The inbox has no read position of its own. */
 import { create } from "@bufbuild/protobuf";
+import { chunks } from "./collections.ts";
 import type { Conversation, Conversations } from "./conversations.ts";
 import { asError } from "./errors.ts";
 import { GetInboxSchema, type GroupInbox } from "./gen/folkmoot/v1/threads_pb.ts";
@@ -58,10 +59,6 @@ interface Sources {
 /** Maximum number of groups whose messages are fetched at the same time. */
 const PARALLEL_GROUPS = 8;
 
-function inParts<T>(all: readonly T[], size: number): T[][] {
-  return Array.from({ length: Math.ceil(all.length / size) }, (_, at) => all.slice(at * size, (at + 1) * size));
-}
-
 const hasItems = ({ mentions, threads = 0, threadMentions = 0 }: Conversation): boolean =>
   mentions + threads + threadMentions > 0;
 
@@ -92,7 +89,7 @@ async function itemsOf({ session, threadMarks, mentionMarks, own }: Sources, inb
 
   const seqs = new Set(wanted.flatMap(({ seq, thread }) => [seq, thread ?? seq]));
   const messages = new Map<number | undefined, Message>();
-  for (const part of inParts([...seqs], MESSAGES_AT_ONCE)) {
+  for (const part of chunks([...seqs], MESSAGES_AT_ONCE)) {
     for (const message of await readMessages(session, inbox.group, part)) {
       if (!isHidden(own.get(group), message.seq)) messages.set(message.seq, message);
     }
@@ -116,7 +113,7 @@ export async function readInbox(sources: Sources): Promise<InboxPage> {
   const wanted = groupsToAsk(sources.conversations.list);
   const areEmpty = await Promise.all(wanted.map((one) => !hasItems(one) && sources.isEmpty(one.group)));
   const asked = wanted.filter((_, at) => !areEmpty[at]).map(({ group }) => group);
-  for (const groups of inParts(asked, INBOX_GROUPS)) {
+  for (const groups of chunks(asked, INBOX_GROUPS)) {
     const value = create(GetInboxSchema, { groups: groups.map(groupIdBytes) });
     const answer = await sources.session.request({ case: "getInbox", value }, "inbox");
     unknown.push(...answer.unknown.map(groupIdText));
@@ -129,7 +126,7 @@ export async function readInbox(sources: Sources): Promise<InboxPage> {
         if (asError(error).temporary) unknown.push(groupIdText(inbox.group));
       }
     };
-    for (const part of inParts(answer.groups, PARALLEL_GROUPS)) await Promise.all(part.map(read));
+    for (const part of chunks(answer.groups, PARALLEL_GROUPS)) await Promise.all(part.map(read));
   }
   const timeOf = ({ message, first }: InboxItem): number => (message ?? first)?.time ?? 0;
   return { items: items.sort((a, b) => timeOf(b) - timeOf(a) || b.seq - a.seq), unknown };

@@ -1,4 +1,5 @@
 /** The stream of new messages: each at least once, in the order of its group. A client loads this module at its first use. */
+import { Sleeper } from "./backoff.ts";
 import { userIdText } from "./ids.ts";
 import type { IncomingHost } from "./incoming/host.ts";
 import { Delivery } from "./incoming/message.ts";
@@ -66,8 +67,8 @@ export async function* readIncoming(
   const offers: Offer[] = [];
   let failure: { readonly error: unknown } | undefined;
   let hasEnded = false;
-  let resume = (): void => {};
-  const wake = (): void => resume();
+  const sleeper = new Sleeper();
+  const wake = (): void => sleeper.wake();
   const isOver = (): boolean =>
     hasEnded || failure !== undefined || signal?.aborted === true || host.stopped() !== undefined;
   // A reader whose session has ended cannot tell whether other groups are waiting, so assume that they are.
@@ -132,9 +133,7 @@ export async function* readIncoming(
       }
       const turn = tasks.size < concurrency ? reader?.take() : undefined;
       if (turn === undefined || reader === undefined || positions === undefined) {
-        await new Promise<void>((resolve) => {
-          resume = resolve;
-        });
+        await sleeper.sleep();
         continue;
       }
       const task = work(turn, reader, positions)

@@ -1,9 +1,9 @@
 /** Links and other invitations into groups, and users who ask to join. */
-import type { Invites as WireInvites } from "./gen/folkmoot/v1/invites_pb.ts";
+import type { ChangeInvite, Invites as WireInvites } from "./gen/folkmoot/v1/invites_pb.ts";
 import type { Invite } from "./gen/folkmoot/v1/entry_pb.ts";
 import { whenOpen } from "./first_session.ts";
+import { allPages } from "./group_lists.ts";
 import { base32Decode, base32Encode, groupIdBytes, groupIdText, objectIdText, randomBytes, userIdBytes, userIdText } from "./ids.ts";
-import { LIST_PAGES } from "./limits.ts";
 import type { Media } from "./media.ts";
 import type { Session } from "./session.ts";
 import { untilAnswered } from "./until_answered.ts";
@@ -156,15 +156,8 @@ export class Invites {
 
   /** Reads the users who wait for an answer of the admins. Empty if this user is no admin. */
   async applicants(): Promise<readonly Applicant[]> {
-    const all: Applicant[] = [];
-    let page: Uint8Array = new Uint8Array();
-    for (let pages = 0; pages < LIST_PAGES; pages++) {
-      const { applicants, next } = await this.#read(page);
-      all.push(...applicants.map(({ user, name, reason, askedMs }) => ({ user: userIdText(user), name, reason, askedAt: Number(askedMs) })));
-      if (next.length === 0) break;
-      page = next;
-    }
-    return all;
+    const applicants = (await allPages((page) => this.#read(page))).flatMap((page) => page.applicants);
+    return applicants.map(({ user, name, reason, askedMs }) => ({ user: userIdText(user), name, reason, askedAt: Number(askedMs) }));
   }
 
   /**
@@ -175,10 +168,7 @@ export class Invites {
     this.#changed();
   }
 
-  async #change(change: {
-    secret?: Uint8Array; user?: Uint8Array; uses?: number; validMs?: bigint; approval?: boolean; accounts?: boolean; withdraw?: boolean;
-    accountKind?: string; accountUntilMs?: bigint;
-  }): Promise<void> {
+  async #change(change: Partial<Omit<ChangeInvite, "$typeName">>): Promise<void> {
     await this.#session().request({ case: "changeInvite", value: { ...change, group: this.#group } }, "invites");
   }
 

@@ -1,6 +1,6 @@
 /** Groups made face to face: people nearby type the same four digits, see each other, and enter one group. */
 import { create } from "@bufbuild/protobuf";
-import { fullJitter } from "./backoff.ts";
+import { fullJitter, withRetries } from "./backoff.ts";
 import { Emitter } from "./emitter.ts";
 import { asError, type FolkmootError } from "./errors.ts";
 import { LeaveMeetingSchema } from "./gen/folkmoot/v1/nearby_pb.ts";
@@ -77,20 +77,11 @@ export class Meeting extends Emitter<MeetingEvents> {
    */
   async enter(): Promise<Group> {
     const end = Date.now() + ENTER_MS;
-    for (let attempt = 0; ; attempt++) {
-      try {
-        return await this.#enter();
-      } catch (thrown) {
-        const error = asError(thrown);
-        const wait = Math.max(error.retryAfterMs, fullJitter(attempt, this.#host.random));
-        if (!error.temporary || Date.now() + wait >= end) throw error;
-        await new Promise((resolve) => setTimeout(resolve, wait));
-      }
-    }
-  }
-
-  async #enter(): Promise<Group> {
-    const { group } = await this.#host.session().request({ case: "enterMeeting", value: this.#where }, "groupCreated");
+    const request = async () => this.#host.session().request({ case: "enterMeeting", value: this.#where }, "groupCreated");
+    const { group } = await withRetries(request, (error, failures) => {
+      const wait = Math.max(error.retryAfterMs, fullJitter(failures - 1, this.#host.random));
+      return error.temporary && Date.now() + wait < end ? wait : undefined;
+    });
     this.#stop();
     return this.#host.open(groupIdText(group));
   }

@@ -1,6 +1,6 @@
 /** Queries about the members of a group. Each returns one page, so they work in groups of any size. */
 import { create } from "@bufbuild/protobuf";
-import { GetMembersSchema, MemberOrder, type Members, type Readers } from "./gen/folkmoot/v1/client_pb.ts";
+import { GetMembersSchema, MemberOrder, type Members } from "./gen/folkmoot/v1/client_pb.ts";
 import { userIdBytes, userIdText } from "./ids.ts";
 import { ADMINS_MAX, MEMBERS_MAX } from "./limits.ts";
 import { stateOf, type Member, type Roster } from "./roster.ts";
@@ -88,16 +88,6 @@ const membersOf = (rows: Members["members"]): Member[] =>
 
 const nextOf = (next: Uint8Array) => (next.length === 0 ? undefined : next);
 
-const readersPage = (answer: Readers): ReaderPage => ({ members: membersOf(answer.members), next: nextOf(answer.next) });
-
-function memberPage(answer: Members): MemberPage {
-  return {
-    members: membersOf(answer.members),
-    next: nextOf(answer.next),
-    counts: new Map(answer.counts.map(({ role, members }) => [role, Number(members)])),
-  };
-}
-
 /** Reads up to MEMBERS_MAX members into the roster. */
 export async function readMembers(session: Session, group: Uint8Array, roster: Roster): Promise<void> {
   const before = new Map(roster.members);
@@ -134,7 +124,8 @@ export async function findMembers(session: Session, group: Uint8Array, wanted: M
       ? { order: MemberOrder.NICK, prefix: wanted.prefix ?? "" }
       : { order: MemberOrder.ROLE, role: wanted.role }),
   });
-  return memberPage(await session.request({ case: "getMembers", value }, "members"));
+  const { members, next, counts } = await session.request({ case: "getMembers", value }, "members");
+  return { members: membersOf(members), next: nextOf(next), counts: new Map(counts.map(({ role, members }) => [role, Number(members)])) };
 }
 
 export async function readReceipts(session: Pick<Session, "request">, group: Uint8Array, seqs: readonly number[]): Promise<Receipts> {
@@ -147,7 +138,8 @@ export async function findReaders(
   session: Session, group: Uint8Array, seq: number, wanted: ReaderQuery,
 ): Promise<ReaderPage> {
   const { unread = false, page = new Uint8Array(), limit = 0 } = wanted;
-  return readersPage(await session.request({ case: "getReaders", value: { group, seq: BigInt(seq), unread, page, limit } }, "readers"));
+  const { members, next } = await session.request({ case: "getReaders", value: { group, seq: BigInt(seq), unread, page, limit } }, "readers");
+  return { members: membersOf(members), next: nextOf(next) };
 }
 
 export async function findReactors(

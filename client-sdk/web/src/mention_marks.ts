@@ -2,6 +2,7 @@
  * Unread mentions. They do not follow the read positions, which the user's own messages move too: a server lists each
  * one until a mark ends it.
  */
+import { remember } from "./collections.ts";
 import type { Entry } from "./entry.ts";
 import type { UnreadMention as WireMention } from "./gen/folkmoot/v1/threads_pb.ts";
 import { MENTION_MARKS_MAX } from "./limits.ts";
@@ -54,10 +55,7 @@ export class MentionMarks {
   }
 
   #raise(key: string, seq: number): void {
-    const read = Math.max(seq, this.#read.get(key) ?? 0);
-    this.#read.delete(key);
-    this.#read.set(key, read);
-    if (this.#read.size > MENTION_MARKS_MAX) this.#read.delete(this.#read.keys().next().value as string);
+    remember(this.#read, key, Math.max(seq, this.#read.get(key) ?? 0), MENTION_MARKS_MAX);
   }
 
   /** The seq up to which a mark has ended all of the group's mentions outside threads. */

@@ -1,6 +1,6 @@
 /** Commands of moderators, and commands that change a sent message. */
-import { create, toBinary } from "@bufbuild/protobuf";
-import { act, type Act } from "./act.ts";
+import { create } from "@bufbuild/protobuf";
+import { act, type Act, encodeBody } from "./act.ts";
 import { dataToWire, type AppData } from "./app_data.ts";
 import { inWords, type Attachment } from "./attachments.ts";
 import { GetMembersSchema } from "./gen/folkmoot/v1/client_pb.ts";
@@ -10,6 +10,7 @@ import {
 import type { GroupOutbox } from "./group_outbox.ts";
 import { userIdText } from "./ids.ts";
 import type { LinkPreview } from "./link_preview.ts";
+import type { TextEdit } from "./outbox_records.ts";
 import type { Session } from "./session.ts";
 
 /** A page of banned users. */
@@ -34,20 +35,15 @@ export class Moderation {
   }
 
   /** Replaces text, kind, data and link preview of a message of this user. What you leave out, the message no longer has: `group.editText` keeps it. */
-  async edit(seq: number, text: string, { kind = "", data, preview, mentions, removedMentions, removesMentionOfAll, keptFiles = [] }: {
+  async edit(seq: number, text: string, { kind = "", data, preview, mentions, removedMentions, removesMentionOfAll, keptFiles = [] }: Omit<TextEdit, "preview"> & {
     readonly kind?: string | undefined; readonly data?: AppData | undefined; readonly preview?: LinkPreview | undefined;
-    /** Ids of users that the new text mentions, in addition to those of the message. */
-    readonly mentions?: readonly string[] | undefined;
-    /** Ids of users that the message no longer mentions. */
-    readonly removedMentions?: readonly string[] | undefined;
-    readonly removesMentionOfAll?: boolean | undefined;
     /** The `attachments` of the message, which every edit keeps. With an empty text, lists then name them, such as "[photo]". */
     readonly keptFiles?: readonly Attachment[] | undefined;
   } = {}): Promise<number> {
     const fallback = text === "" && keptFiles.length > 0;
-    const content = create(ContentSchema, { text: fallback ? inWords(keptFiles) : text, fallback, kind, data: dataToWire(data), ...(preview && { preview }) });
+    const body = encodeBody(ContentSchema, { text: fallback ? inWords(keptFiles) : text, fallback, kind, data: dataToWire(data), ...(preview && { preview }) });
     const options = { mentions, removedMentions, removesMentionOfAll };
-    return this.#outbox.add({ kind: "edit", seq, text, options, body: toBinary(ContentSchema, content) }).done;
+    return this.#outbox.add({ kind: "edit", seq, text, options, body }).done;
   }
 
   /** Recalls a message of this user. Admins can recall the messages of all members. */
@@ -62,20 +58,17 @@ export class Moderation {
 
   /** Gives a member a role below the role of this user. An owner can pass on the ownership, and becomes an admin. */
   setRole(user: string, role: Role): Promise<number> {
-    const body = toBinary(RoleBodySchema, create(RoleBodySchema, { role }));
-    return this.#act(Kind.ROLE, { user, body });
+    return this.#act(Kind.ROLE, { user, body: encodeBody(RoleBodySchema, { role }) });
   }
 
   /** Stops a member from sending messages until this time. All members can read a `reason`: at most 300 characters. */
   mute(user: string, until: Date, reason: string = ""): Promise<number> {
-    const body = toBinary(MuteBodySchema, create(MuteBodySchema, { untilMs: BigInt(until.getTime()), reason }));
-    return this.#act(Kind.MUTE, { user, body });
+    return this.#act(Kind.MUTE, { user, body: encodeBody(MuteBodySchema, { untilMs: BigInt(until.getTime()), reason }) });
   }
 
   /** Adds a user with this nick, even if the group is closed. */
   add(user: string, nick: string): Promise<number> {
-    const body = toBinary(JoinBodySchema, create(JoinBodySchema, { nick }));
-    return this.#act(Kind.JOIN, { user, body });
+    return this.#act(Kind.JOIN, { user, body: encodeBody(JoinBodySchema, { nick }) });
   }
 
   /** Removes a member, who can join again if the group is open. */
@@ -85,8 +78,7 @@ export class Moderation {
 
   /** Removes a member, who cannot join again before `until`, or before `unban`. */
   ban(user: string, until?: Date, reason: string = ""): Promise<number> {
-    const body = toBinary(BanBodySchema, create(BanBodySchema, { untilMs: BigInt(until?.getTime() ?? 0), reason }));
-    return this.#act(Kind.BAN, { user, body });
+    return this.#act(Kind.BAN, { user, body: encodeBody(BanBodySchema, { untilMs: BigInt(until?.getTime() ?? 0), reason }) });
   }
 
   /** Ends a ban. The user can join again if the group is open; otherwise an admin can add them. */
@@ -106,8 +98,7 @@ export class Moderation {
 
   /** Sets the minimum time between two messages of one member, in milliseconds; 0 disables it. Admins are exempt. */
   setSlowMode(ms: number, reason: string = ""): Promise<number> {
-    const body = toBinary(SlowBodySchema, create(SlowBodySchema, { intervalMs: BigInt(ms), reason }));
-    return this.#act(Kind.SLOW, { body });
+    return this.#act(Kind.SLOW, { body: encodeBody(SlowBodySchema, { intervalMs: BigInt(ms), reason }) });
   }
 
   /** Closes the group. Nobody can open it again, but members can still read it and leave it. Only the owner can do this. */

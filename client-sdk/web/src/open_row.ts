@@ -8,7 +8,7 @@ import { HIDDEN_CHANGED, type Known, type LastLine } from "./conversation_types.
 import type { Entry } from "./entry.ts";
 import type { GroupProfile } from "./gen/folkmoot/v1/client_pb.ts";
 import type { GroupValue } from "./gen/folkmoot/v1/entry_pb.ts";
-import { hlcText, objectIdText, userIdText } from "./ids.ts";
+import { hlcText, objectIdIfAny, userIdText } from "./ids.ts";
 import { LAST_LINE_BYTES, MENTIONS_MAX } from "./limits.ts";
 import { mentionsBy } from "./mention_marks.ts";
 import { isHidden, type Kept } from "./own_values.ts";
@@ -142,7 +142,7 @@ const pushedOf = ({ value, profile, threads, isAdmin }: OpenLog): Partial<Known[
   ...(profile?.name && { name: profile.name }),
   ...(threads && { threads: countUnreadThreads(threads) }),
   ...(value && {
-    picture: value.picture.length === 0 ? undefined : objectIdText(value.picture),
+    picture: objectIdIfAny(value.picture),
     data: dataFromWire(value.data),
     key: value.key || undefined,
     applicants: isAdmin ? value.applicants : 0,

@@ -12,7 +12,8 @@
  * session, or if its result takes too long. The read mark of a group goes beside the rest: in a large group, the server
  * names a pause in which it would pass on no further mark.
  */
-import { fullJitter } from "./backoff.ts";
+import { fullJitter, backgroundTimeout } from "./backoff.ts";
+import { remember } from "./collections.ts";
 import { asError, canSucceedLater, closedError, Code, FolkmootError, LocalCode } from "./errors.ts";
 import { clientMsgIdText, hex, isEncrypted, newClientMsgId, randomBytes } from "./ids.ts";
 import {
@@ -175,8 +176,7 @@ export class Outbox extends OutboxItems {
     if (item.delayedBy !== undefined) this.#pause(`${group} message`, group, 0);
     // The home does not recall a red packet that holds money.
     if (!isPacket(item.record)) {
-      if (this.#cancelled.size >= OUTBOX_MAX) this.#cancelled.delete(this.#cancelled.keys().next().value as string);
-      this.#cancelled.set(recordKey(item.record), new Set());
+      remember(this.#cancelled, recordKey(item.record), new Set(), OUTBOX_MAX);
       this.#watchCancelled(item.record);
     }
     const isUncertain = (isPacket(item.record) || mayBeCommand(item.record)) && this.#mayArrive(item);
@@ -254,7 +254,7 @@ export class Outbox extends OutboxItems {
       // Only a session that began after that time ends the watch: the device may have been off for long.
       if (!isWatch(record) || Date.now() - record.time < CANCELLED_WATCH_MS) continue;
       const endWatch = (): unknown => session.alive && isWatch(item.record) && this.end(item, 0);
-      (setTimeout(endWatch, CANCELLED_LAST_LOOK_MS) as { unref?: () => void }).unref?.();
+      backgroundTimeout(endWatch, CANCELLED_LAST_LOOK_MS);
     }
     // The tab that has led until now may have sent some of it.
     this.#isLoading = true;

@@ -1,6 +1,6 @@
 /** The requests with which the records of the outbox reach a server. */
-import { create, toBinary } from "@bufbuild/protobuf";
-import { type Act, act } from "./act.ts";
+import { create } from "@bufbuild/protobuf";
+import { type Act, act, encodeBody } from "./act.ts";
 import { dataFromWire } from "./app_data.ts";
 import { asError, disconnected } from "./errors.ts";
 import { HistorySchema } from "./gen/folkmoot/v1/client_pb.ts";
@@ -80,7 +80,7 @@ export async function transmit(session: Session, record: Waiting, follows?: Uint
     case "join": {
       const { nick, link, reason = "" } = record;
       if (link !== undefined) return { seq: (await joinBy(session, link, nick, reason)).asked ? ASKED : 0 };
-      return entry(Kind.JOIN, { body: toBinary(JoinBodySchema, create(JoinBodySchema, { nick })) });
+      return entry(Kind.JOIN, { body: encodeBody(JoinBodySchema, { nick }) });
     }
     case "leave":
       return entry(Kind.LEAVE);

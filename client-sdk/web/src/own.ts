@@ -3,11 +3,11 @@
  * notifications. All devices of the user have it. With a store, it survives a reload.
  */
 import { create } from "@bufbuild/protobuf";
+import { ChangeFeed } from "./change_feed.ts";
 import { asError, Code, LocalCode } from "./errors.ts";
-import { FirstPage } from "./first_page.ts";
 import { UpdateOwnSchema, type OwnStates } from "./gen/folkmoot/v1/own_pb.ts";
 import { groupIdBytes, hlcText, sameBytes, selfGroupBytes } from "./ids.ts";
-import { DRAFT_PAUSE_MS, LIST_PAGES, LIST_RETRY_MS, OWN_WAIT_MS } from "./limits.ts";
+import { DRAFT_PAUSE_MS, LIST_RETRY_MS, OWN_WAIT_MS } from "./limits.ts";
 import { isSelfGroup } from "./moderator_notice.ts";
 import { both, keptOf, OwnValues, type JoinRefusal, type Kept } from "./own_values.ts";
 import type { PushBody, Session } from "./session.ts";
@@ -34,15 +34,10 @@ export class Own {
   readonly #oldDrafts = new Map<string, string | undefined>();
   #since = hlcText(0n);
   #session: Session | undefined;
-  readonly #first = new FirstPage<OwnStates>();
+  readonly #feed = new ChangeFeed<OwnStates>({ session: () => this.#session, restored: () => this.restored, update: (session) => this.#askAll(session) });
   /** Opens the drafts of encrypted conversations. */
   readonly #open: ((body: PushBody) => Promise<void> | undefined) | undefined;
   #learn!: () => void;
-  #asking = false;
-  /** Changes may have been missed. */
-  #stale = false;
-  /** The server may have lost changes. */
-  #isDoubted = false;
   #timer: ReturnType<typeof setTimeout> | undefined;
   #saved: Promise<void> = Promise.resolve();
 
@@ -105,7 +100,7 @@ export class Own {
 
   /** Replaces everything with what the server has. Deleted seqs that it has lost would hide new messages. */
   readAgain(): void {
-    this.#isDoubted = true;
+    this.#feed.isDoubted = true;
     void this.#ask();
   }
 
@@ -133,7 +128,7 @@ export class Own {
 
   /** Returns what Hello asks for. */
   asking(): { since: bigint } | undefined {
-    return this.#isDoubted ? undefined : this.#first.ask(hlc(this.#since));
+    return this.#feed.helloRequest(hlc(this.#since));
   }
 
   attach(session: Session): void {
@@ -148,12 +143,12 @@ export class Own {
   }
 
   async #restore(): Promise<void> {
-    const [kept, drafts] = await Promise.all([this.#store?.own(), this.#store?.drafts()]);
+    const [kept, drafts] = await Promise.all([this.#store?.list("own"), this.#store?.drafts()]);
     if (kept !== undefined) {
       const { since, groups } = JSON.parse(kept) as { since: string; groups: [string, Kept][] };
       this.#since = since;
       // An older version has kept only the texts of moderators' notices.
-      this.#isDoubted ||= groups.some(([group, { notices }]) => isSelfGroup(group) && notices.length > 0);
+      this.#feed.isDoubted ||= groups.some(([group, { notices }]) => isSelfGroup(group) && notices.length > 0);
       for (const [group, value] of groups) if (this.#values.take(group, value)) this.#changed(group, value.hidden.length > 0, value.joinRefusal !== undefined);
       this.#learn();
     }
@@ -166,52 +161,27 @@ export class Own {
 
   /** Asks for what has changed, and saves the drafts. `first`: the first page, from Welcome. */
   async #ask(first?: OwnStates): Promise<void> {
-    // After `doubt`, a page from before a push would undo it.
-    this.#first.keep(this.#isDoubted ? undefined : first);
-    this.#stale = true;
-    if (this.#asking) return;
-    this.#asking = true;
-    await this.restored;
-    try {
-      while (this.#stale && this.#session !== undefined) {
-        this.#stale = false;
-        try {
-          await this.#askAll(this.#session);
-          this.#saveAfter(0);
-        } catch (thrown) {
-          const error = asError(thrown);
-          // After a lost connection, the next session asks.
-          if (!error.temporary || error.code === LocalCode.Disconnected) return;
-          this.#stale = true;
-          await new Promise((resolve) => setTimeout(resolve, Math.max(error.retryAfterMs, LIST_RETRY_MS)));
-        }
-      }
-    } finally {
-      this.#asking = false;
-      this.#learn();
-    }
+    this.#feed.setFirstPage(first);
+    await this.#feed.refresh();
+    this.#learn();
   }
 
   async #askAll(session: Session): Promise<void> {
-    if (this.#isDoubted) {
-      this.#isDoubted = false;
+    if (this.#feed.isDoubted) {
+      this.#feed.isDoubted = false;
       this.#since = hlcText(0n);
       this.#values.doubt();
     }
     const since = hlc(this.#since);
-    let [page, latest]: [Uint8Array, bigint] = [new Uint8Array(), since];
-    for (let pages = 0; pages < LIST_PAGES; pages++) {
-      const first = pages === 0 ? this.#first.take(since) : undefined;
-      if (first !== undefined) await this.#open?.({ case: "own", value: first });
-      const answer = first ?? (await session.request({ case: "getOwn", value: { since, page } }, "own"));
-      this.take(answer);
-      if (answer.since > latest) latest = answer.since;
-      page = answer.next;
-      if (page.length === 0) break;
-    }
+    const request = (page: Uint8Array) => session.request({ case: "getOwn", value: { since, page } }, "own");
+    const latest = await this.#feed.readPages(since, request, async (value, isFromWelcome) => {
+      if (isFromWelcome) await this.#open?.({ case: "own", value });
+      this.take(value);
+    });
     this.#take(this.#values.unconfirmed);
     this.#since = hlcText(latest);
     this.#keep();
+    this.#saveAfter(0);
   }
 
   #saveAfter(ms: number): void {
@@ -252,7 +222,7 @@ export class Own {
   }
 
   #keep(): void {
-    void this.#store?.keepOwn(JSON.stringify({ since: this.#since, groups: [...this.#values.groups] }));
+    void this.#store?.keepList("own", JSON.stringify({ since: this.#since, groups: [...this.#values.groups] }));
   }
 
   /** Writes only the latest text: the user types faster than some devices write. */

@@ -1,6 +1,6 @@
 /** What the user keeps for themselves about groups, as this client knows it. This module does no I/O. */
 import type { OwnState } from "./gen/folkmoot/v1/own_pb.ts";
-import { groupIdText, hex, hlcText, userIdText } from "./ids.ts";
+import { groupIdText, hex, hlcText, userIdOrEmpty } from "./ids.ts";
 import { DRAFT_MAX } from "./limits.ts";
 import { moderatorNoticeOf, type ModeratorNotice } from "./moderator_notice.ts";
 
@@ -64,7 +64,7 @@ export function keptOf({ group, value }: OwnState): [string, Kept] {
   ));
   const moderatorNotices = (value?.notices ?? []).flatMap((notice) => moderatorNoticeOf(notice) ?? []);
   const notices = (value?.notices ?? []).filter(({ about }) => about === undefined).map(({ id, text, sender, bot, behind, atMs, untilMs }) => ({
-    id: hex(id), text, sender: sender.length === 0 ? "" : userIdText(sender), behind: Number(behind), time: Number(atMs), until: Number(untilMs), ...(bot === "" ? {} : { bot }),
+    id: hex(id), text, sender: userIdOrEmpty(sender), behind: Number(behind), time: Number(atMs), until: Number(untilMs), ...(bot === "" ? {} : { bot }),
   }));
   const { changed = 0n, drafted = 0n, draft = "", mutedUntilMs = 0n, folder, markedUnread, unreadFrom, joinRefusal: refusal } = value ?? {};
   return [groupIdText(group), {

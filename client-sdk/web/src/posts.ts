@@ -2,7 +2,7 @@
 import { create, toBinary } from "@bufbuild/protobuf";
 import { dataFromWire, dataToWire } from "./app_data.ts";
 import { contentOf, type Extras } from "./attachments.ts";
-import { asError, Code, FolkmootError } from "./errors.ts";
+import { asError, Code, FolkmootError, refusalError } from "./errors.ts";
 import { type Send, SendSchema } from "./gen/folkmoot/v1/client_pb.ts";
 import { ContentSchema, Kind } from "./gen/folkmoot/v1/entry_pb.ts";
 import type { Post, QueuedPost } from "./group_types.ts";
@@ -147,23 +147,19 @@ type Sendable = Extras & Pick<Outgoing, "text" | "action" | "mentions" | "replyT
 /** Builds the `Send` request for a message. Throws `invalid` for a wrong id or number, as a server would. */
 export function sendOf(group: Uint8Array, item: Sendable): Send {
   try {
-    return encode(group, item);
+    return create(SendSchema, {
+      group,
+      clientMsgId: item.clientMsgId ?? new Uint8Array(),
+      kind: item.action ? Kind.ACTION : Kind.MESSAGE,
+      body: toBinary(ContentSchema, contentOf(item.text, item, isEncrypted(group))),
+      mentions: item.mentions.map(userIdBytes),
+      mentionsAll: item.mentionsAll ?? false,
+      keepMs: BigInt(Math.ceil(item.keepFor ?? 0)),
+      replyTo: BigInt(item.replyTo ?? 0),
+      thread: BigInt(item.thread ?? 0),
+      alsoInGroup: item.thread !== undefined && item.alsoInGroup === true,
+    });
   } catch (error) {
-    throw new FolkmootError(Code.Invalid, "invalid", asError(error).message, false);
+    throw refusalError(Code.Invalid, asError(error).message);
   }
-}
-
-function encode(group: Uint8Array, item: Sendable): Send {
-  return create(SendSchema, {
-    group,
-    clientMsgId: item.clientMsgId ?? new Uint8Array(),
-    kind: item.action ? Kind.ACTION : Kind.MESSAGE,
-    body: toBinary(ContentSchema, contentOf(item.text, item, isEncrypted(group))),
-    mentions: item.mentions.map(userIdBytes),
-    mentionsAll: item.mentionsAll ?? false,
-    keepMs: BigInt(Math.ceil(item.keepFor ?? 0)),
-    replyTo: BigInt(item.replyTo ?? 0),
-    thread: BigInt(item.thread ?? 0),
-    alsoInGroup: item.thread !== undefined && item.alsoInGroup === true,
-  });
 }

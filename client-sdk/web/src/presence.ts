@@ -1,8 +1,8 @@
 /** Watches which members of a group are online, and which are typing. */
 import { create } from "@bufbuild/protobuf";
-import { fullJitter } from "./backoff.ts";
+import { fullJitter, sleep } from "./backoff.ts";
 import { LocalCode, asError, disconnected, ignorable } from "./errors.ts";
-import { WatchPresenceSchema, type Presences, type UserPresence } from "./gen/folkmoot/v1/watch_pb.ts";
+import { WatchPresenceSchema, type Presences } from "./gen/folkmoot/v1/watch_pb.ts";
 import { userIdBytes, userIdText } from "./ids.ts";
 import { WATCHED_USERS } from "./limits.ts";
 import type { Session } from "./session.ts";
@@ -79,14 +79,12 @@ export class PresenceWatch {
 
   /** @internal Takes an update from the server. */
   told(presences: Presences): void {
-    presences.users.forEach((one) => this.#tell(one));
+    for (const { user, online, typing } of presences.users) {
+      const id = userIdText(user);
+      if (online && this.#users.includes(id)) this.#people.set(id, { user: id, online, typing });
+      else this.#people.delete(id);
+    }
     this.#changed();
-  }
-
-  #tell({ user, online, typing }: UserPresence): void {
-    const id = userIdText(user);
-    if (online && this.#users.includes(id)) this.#people.set(id, { user: id, online, typing });
-    else this.#people.delete(id);
   }
 
   async #ask(): Promise<void> {
@@ -103,7 +101,7 @@ export class PresenceWatch {
         const error = asError(thrown);
         if (!error.temporary || error.code === LocalCode.Disconnected) return;
         const ms = Math.max(error.retryAfterMs, fullJitter(attempt, this.#random));
-        await new Promise((resolve) => setTimeout(resolve, ms));
+        await sleep(ms);
       }
     }
   }

@@ -1,7 +1,8 @@
 /** Push notifications: this device learns of new messages while the user has no session in use. */
-import { create, type MessageInitShape } from "@bufbuild/protobuf";
-import { asError, Code, FolkmootError, LocalCode } from "./errors.ts";
-import { GetPushSchema, SetPushSchema, type PushOffer, type PushTargetSchema } from "./gen/folkmoot/v1/push_pb.ts";
+import type { MessageInitShape } from "@bufbuild/protobuf";
+import { withRetries } from "./backoff.ts";
+import { Code, LocalCode, refusalError } from "./errors.ts";
+import type { PushTargetSchema } from "./gen/folkmoot/v1/push_pb.ts";
 import { sameBytes } from "./ids.ts";
 import { LIST_RETRY_MS, PUSH_TRIES } from "./limits.ts";
 import type { Session } from "./session.ts";
@@ -67,7 +68,7 @@ export class Push {
    */
   async subscribe(registration: PushRegistration, settings: PushSettings = {}): Promise<void> {
     this.#registration = registration;
-    const { key } = await this.#offer();
+    const { key } = await this.#patiently(() => this.#session().request({ case: "getPush", value: {} }, "pushOffer"));
     const { pushManager } = registration;
     let subscription = await pushManager.getSubscription();
     if (subscription !== null && !sameBytes(bytes(subscription.options.applicationServerKey), key)) {
@@ -86,7 +87,7 @@ export class Push {
   async register(token: PushToken, { unencrypted = false, ...settings }: PhonePushSettings = {}): Promise<void> {
     if (!settings.key?.length && !unencrypted) {
       const why = "without a key, the push service reads names and texts: pass a stored `newPushKey()` as `key`, or accept that with `unencrypted: true`";
-      throw new FolkmootError(Code.Invalid, "invalid", why, false);
+      throw refusalError(Code.Invalid, why);
     }
     if ("apns" in token) return this.#set({ ...settings, service: { case: "apns", value: token.apns } });
     if ("fcm" in token) return this.#set({ ...settings, service: { case: "fcm", value: token.fcm } });
@@ -97,29 +98,18 @@ export class Push {
   async remove(registration: PushRegistration | undefined = this.#registration): Promise<void> {
     const subscription = await registration?.pushManager.getSubscription();
     await subscription?.unsubscribe();
-    await this.#session().request({ case: "setPush", value: create(SetPushSchema) }, "ok");
-  }
-
-  #offer(): Promise<PushOffer> {
-    return this.#patiently(() => this.#session().request({ case: "getPush", value: create(GetPushSchema) }, "pushOffer"));
+    await this.#session().request({ case: "setPush", value: {} }, "ok");
   }
 
   async #set(target: MessageInitShape<typeof PushTargetSchema>): Promise<void> {
-    const value = create(SetPushSchema, { target });
-    await this.#patiently(() => this.#session().request({ case: "setPush", value }, "ok"));
+    await this.#patiently(() => this.#session().request({ case: "setPush", value: { target } }, "ok"));
   }
 
   /** A new cluster supports push notifications after some seconds. */
-  async #patiently<T>(request: () => Promise<T>): Promise<T> {
-    for (let tries = 1; ; tries++) {
-      try {
-        return await request();
-      } catch (thrown) {
-        const error = asError(thrown);
-        const mayHelp = error.code === Code.UnknownRequest || (error.temporary && error.code !== LocalCode.Disconnected);
-        if (!mayHelp || tries >= PUSH_TRIES) throw error;
-        await new Promise((resolve) => setTimeout(resolve, Math.max(error.retryAfterMs, LIST_RETRY_MS)));
-      }
-    }
+  #patiently<T>(request: () => Promise<T>): Promise<T> {
+    return withRetries(request, ({ code, temporary, retryAfterMs }, failures) => {
+      const mayHelp = code === Code.UnknownRequest || (temporary && code !== LocalCode.Disconnected);
+      return mayHelp && failures < PUSH_TRIES ? Math.max(retryAfterMs, LIST_RETRY_MS) : undefined;
+    });
   }
 }

@@ -60,15 +60,6 @@ export class ReadPosition {
     return this.#roster.cursors.get(this.#hooks.me() ?? "");
   }
 
-  /** Marks the group as read up to `seq`. Resolves when a server has accepted this position or a later one. */
-  read(seq: number): Promise<void> {
-    return ignorable(this.#mark(seq, false));
-  }
-
-  seen(seq: number, keepsMentions: boolean): void {
-    void ignorable(this.#mark(seq, true, keepsMentions));
-  }
-
   seenMentions(seqs: readonly number[]): void {
     if (this.#hooks.mayWatch()) return;
     const unread = this.#unreadMentions().filter(({ seq }) => seqs.includes(seq));
@@ -117,7 +108,8 @@ export class ReadPosition {
     this.isKnown = this.isMarked = false;
   }
 
-  async #mark(seq: number, canWait: boolean, keepsMentions = false): Promise<void> {
+  /** Marks the group as read up to `seq`. Resolves when a server has accepted this position or a later one. */
+  async mark(seq: number, { canWait = false, keepsMentions = false } = {}): Promise<void> {
     if (this.#hooks.mayWatch()) return;
     let mark: { readonly done: Promise<number> } | undefined = this.#outbox.mark;
     const { seq: waiting = 0, mentionsTo: waitingMentions = waiting } = this.#outbox.mark?.record ?? {};

@@ -2,7 +2,7 @@
 import { create } from "@bufbuild/protobuf";
 import { hexToBytes } from "@noble/hashes/utils.js";
 import { Emitter } from "./emitter.ts";
-import { Code, FolkmootError } from "./errors.ts";
+import { Code, type FolkmootError, refusalError } from "./errors.ts";
 import { SendReportSchema } from "./gen/folkmoot/v1/reports_pb.ts";
 import { groupIdBytes, userIdBytes } from "./ids.ts";
 import { REPORT_QUOTE_MAX } from "./limits.ts";
@@ -38,7 +38,7 @@ export type ReportsEvents = {
   notices: readonly ModeratorNotice[];
 };
 
-const invalid = (why: string): FolkmootError => new FolkmootError(Code.Invalid, "invalid", why, false);
+const invalid = (why: string): FolkmootError => refusalError(Code.Invalid, why);
 
 /**
  * Throws if the text is too long. The client checks this, because a server would end the session instead of reading a
@@ -46,7 +46,7 @@ const invalid = (why: string): FolkmootError => new FolkmootError(Code.Invalid, 
  */
 function checkLength(text: string): void {
   if ([...text].length <= REPORT_TEXT_MAX) return;
-  throw new FolkmootError(Code.TooLarge, "too_large", `the text can have ${REPORT_TEXT_MAX} characters`, false);
+  throw refusalError(Code.TooLarge, `the text can have ${REPORT_TEXT_MAX} characters`);
 }
 
 function targetToWire(target: ReportTarget) {

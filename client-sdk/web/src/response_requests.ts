@@ -1,6 +1,6 @@
 /** Asks the server for the reactions to the messages of a view, and for the replies in their threads. */
 import { create } from "@bufbuild/protobuf";
-import { fullJitter } from "./backoff.ts";
+import { fullJitter, sleep } from "./backoff.ts";
 import { Code, asError } from "./errors.ts";
 import type { Opening } from "./gen/folkmoot/v1/client_pb.ts";
 import { GetResponsesSchema, type Responses } from "./gen/folkmoot/v1/responses_pb.ts";
@@ -57,7 +57,7 @@ export class ResponseRequests {
     }
     this.askNewest(head);
     this.#session = session;
-    this.#kick();
+    void this.#run();
   }
 
   detach(): void {
@@ -96,14 +96,11 @@ export class ResponseRequests {
     const added: Range[] = [];
     for (let end = to; end >= from; end -= RESPONSES_MAX) added.push({ from: Math.max(from, end - RESPONSES_MAX + 1), to: end });
     this.#ranges = [...others, ...added];
-    this.#kick();
-  }
-
-  #kick(): void {
-    if (!this.#running) void this.#run();
+    void this.#run();
   }
 
   async #run(): Promise<void> {
+    if (this.#running) return;
     this.#running = true;
     let attempt = 0;
     try {
@@ -123,7 +120,7 @@ export class ResponseRequests {
             if (this.#session === session) return; // the next session continues
           } else if (error.temporary) {
             const wait = Math.max(error.retryAfterMs, fullJitter(attempt++, this.#random));
-            await new Promise((resolve) => setTimeout(resolve, wait));
+            await sleep(wait);
           } else if (error.code === Code.TooLarge && range.from < range.to) {
             const middle = Math.floor((range.from + range.to) / 2); // encrypted reactions are long
             this.#ranges = this.#ranges.flatMap((one) => (one === range ? [{ ...one, from: middle + 1 }, { ...one, to: middle }] : [one]));

@@ -1,6 +1,6 @@
 /** Recalls what one user has recently written in a group, such as the spam of somebody who was banned. For admins. */
 import { create } from "@bufbuild/protobuf";
-import { fullJitter } from "./backoff.ts";
+import { fullJitter, sleep } from "./backoff.ts";
 import type { Folkmoot } from "./client.ts";
 import { readEntry } from "./entry.ts";
 import { asError, Code } from "./errors.ts";
@@ -61,7 +61,7 @@ export class SenderRecall {
       } catch (thrown) {
         const error = asError(thrown);
         if (!error.temporary || ++failures >= ATTEMPTS_MOST || error.retryAfterMs > PAUSE_MOST_MS) throw error;
-        await new Promise((resolve) => setTimeout(resolve, Math.max(error.retryAfterMs, fullJitter(failures))));
+        await sleep(Math.max(error.retryAfterMs, fullJitter(failures)));
       }
     }
     return true;

@@ -1,6 +1,7 @@
 /** One connection to a server: handshake, requests with deadlines, and heartbeats. */
 import { create, fromBinary, toBinary, type MessageInitShape } from "@bufbuild/protobuf";
 import { atMost } from "./backoff.ts";
+import { chunks } from "./collections.ts";
 import { Code, FolkmootError, asError, deadlineError, disconnected, noEncryption, protocolError } from "./errors.ts";
 import {
   ClientFrameSchema, ServerFrameSchema, type ClientFrame, type EdgeInfo, type Hello, type ServerFrame, type Welcome,
@@ -55,13 +56,12 @@ async function opens(WebSocket: SocketConstructor, url: string): Promise<boolean
 export type Request = Exclude<ClientFrame["request"], { case: undefined }>;
 /** The same, in which the fields that have their default may be missing. */
 export type RequestShape = Exclude<MessageInitShape<typeof ClientFrameSchema>["request"], undefined | { case: undefined }>;
-type Body = Exclude<ServerFrame["body"], { case: undefined }>;
 /** A message that the server sends without a request. */
-export type PushBody = Body;
+export type PushBody = Exclude<ServerFrame["body"], { case: undefined }>;
 /** The name of a reply. */
-export type ReplyCase = Body["case"];
+export type ReplyCase = PushBody["case"];
 /** The reply of that name. */
-export type Reply<K extends ReplyCase> = Extract<Body, { case: K }>["value"];
+export type Reply<K extends ReplyCase> = Extract<PushBody, { case: K }>["value"];
 
 interface Open {
   /** Undefined: any reply, with its name. */
@@ -114,7 +114,7 @@ export interface SessionHooks {
   /** What the sessions of one client share. */
   readonly edges?: { leftSilentAt: number };
   /** Called for each message that the server sends without a request. */
-  push(body: Body): void;
+  push(body: PushBody): void;
   /** Called before the handshake, so that the caller can end it. */
   opening?(session: Session): void;
 }
@@ -222,10 +222,7 @@ export class Session {
 
   /** Waits for a time, for the end of the session or for `until`. */
   async pause(ms: number, until?: Promise<void>): Promise<void> {
-    let timer: ReturnType<typeof setTimeout> | undefined;
-    const time = new Promise<void>((resolve) => (timer = setTimeout(resolve, ms)));
-    await Promise.race([this.ended, time, until ?? time]);
-    clearTimeout(timer);
+    await atMost(ms, Promise.race([this.ended, until ?? this.ended]));
   }
 
   /**
@@ -268,10 +265,7 @@ export class Session {
   /** Tells the server not to send the entries of these groups any more. */
   async deactivate(groups: Uint8Array[]): Promise<void> {
     // All at once: a later request could undo the activation of a group that was opened again meanwhile.
-    const requests: Promise<unknown>[] = [];
-    for (let at = 0; at < groups.length; at += ACTIVE_GROUPS_MAX) {
-      requests.push(this.request({ case: "deactivate", value: { groups: groups.slice(at, at + ACTIVE_GROUPS_MAX) } }, "ok"));
-    }
+    const requests = chunks(groups, ACTIVE_GROUPS_MAX).map((some) => this.request({ case: "deactivate", value: { groups: some } }, "ok"));
     // They fail only if the session ends, and the next session does not activate these groups.
     await Promise.all(requests).catch(() => {});
   }

@@ -1,12 +1,10 @@
 /** Keeps a timeline complete: it resumes after a disconnect, takes new entries, and fetches the missing ones. */
 import { create } from "@bufbuild/protobuf";
-import { fullJitter } from "./backoff.ts";
+import { fullJitter, sleep } from "./backoff.ts";
 import { isMessage, readEntry, type Entry } from "./entry.ts";
 import { Code, FolkmootError, LocalCode, asError, protocolError } from "./errors.ts";
 import type { ExpiringGroup } from "./expiry.ts";
-import {
-  HistorySchema, ResumeSchema, type Activated, type Deliver, type GetOpening, type LogSlice, type Resume,
-} from "./gen/folkmoot/v1/client_pb.ts";
+import { ResumeSchema, type Activated, type Deliver, type GetOpening, type LogSlice, type Resume } from "./gen/folkmoot/v1/client_pb.ts";
 import type { Floor, Head, SealedEntry } from "./gen/folkmoot/v1/entry_pb.ts";
 import type { OpenOptions } from "./group_types.ts";
 import { CATCH_UP_ENTRIES, CHAIN_TRIES, FETCH_TRIES, FIRST_PAGE, LARGE_PAGE, MESSAGES_AT_ONCE, PAGE, PAGE_MESSAGES, PUSHES_AHEAD, SCANNED_ENTRIES } from "./limits.ts";
@@ -127,7 +125,7 @@ export class Sync {
   /** Begins the timeline again with the newest page. */
   readAgain(): void {
     const { tip } = this.timeline;
-    this.#reset();
+    this.reset();
     this.#want(tip);
   }
 
@@ -166,7 +164,7 @@ export class Sync {
       this.deleted = undefined;
       this.#ahead = [];
       this.#hooks.replaced();
-      this.#reset();
+      this.reset();
     }
     this.#visibleFrom = Number(activated.visibleFrom);
     const before = this.keepFor;
@@ -368,12 +366,12 @@ export class Sync {
           }
           if (error.code === LocalCode.Chain || error.code === Code.Gone) {
             this.#hooks.error(error);
-            this.#reset();
+            this.reset();
             if (++this.#broken >= CHAIN_TRIES) return;
             await this.#wait(tries++, error);
           } else if (error.temporary) {
             // New messages do not wait for the archive: begin again with the newest page.
-            if (this.timeline.started && this.timeline.tip < this.archived) this.#reset();
+            if (this.timeline.started && this.timeline.tip < this.archived) this.reset();
             // The server is busy, or the group's home is unreachable: try again until it works.
             await this.#wait(refused++, error);
           } else {
@@ -393,7 +391,7 @@ export class Sync {
   async #page(session: Session): Promise<void> {
     const missing = this.timeline.started ? this.#target - this.timeline.tip : 0;
     const skips = this.#hooks.wanted().stayAtEnd && missing > FIRST_PAGE;
-    if (!skips && missing > CATCH_UP_ENTRIES) this.#reset();
+    if (!skips && missing > CATCH_UP_ENTRIES) this.reset();
     if (skips || !this.timeline.started) {
       if (this.#target === 0) {
         this.timeline.start({ from: 1, to: 0, entries: [] });
@@ -403,7 +401,7 @@ export class Sync {
       if (this.#session !== session) return;
       const batch = batchOf(slice);
       if (batch.from < 1 || batch.to < batch.from) return;
-      if (this.timeline.started) this.#reset(); // only now, so that the screen is never empty
+      if (this.timeline.started) this.reset(); // only now, so that the screen is never empty
       if (slice.gone) this.#floor = Math.max(this.#floor, batch.from - 1);
       this.#appended(batch, this.timeline.start(batch));
       return;
@@ -431,27 +429,15 @@ export class Sync {
     if (this.#session && entries.some(({ settings }) => (settings?.keepFor ?? settings?.keepMessages) !== undefined)) void this.attach(this.#session, undefined, false);
   }
 
-  async #history(
-    session: Session, ask: { after?: number; before?: number; limit: number; backward?: boolean },
-  ): Promise<LogSlice> {
-    const value = create(HistorySchema, {
-      group: this.#group,
-      after: BigInt(ask.after ?? 0),
-      before: BigInt(ask.before ?? 0),
-      limit: ask.limit,
-      backward: ask.backward ?? false,
-    });
+  async #history(session: Session, { after = 0, before = 0, limit = PAGE, backward = false }): Promise<LogSlice> {
+    const value = { group: this.#group, after: BigInt(after), before: BigInt(before), limit, backward };
     const slice = await session.request({ case: "history", value }, "log");
     this.#see(slice.head);
     return slice;
   }
 
-  /** Empties the timeline of a client that has stopped. */
-  forget(): void {
-    this.#reset();
-  }
-
-  #reset(): void {
+  /** Empties the timeline. */
+  reset(): void {
     this.timeline.reset();
     this.#isFilled = false;
     this.#hooks.reset();
@@ -459,6 +445,6 @@ export class Sync {
 
   #wait(attempt: number, error?: FolkmootError): Promise<void> {
     const ms = Math.max(error?.retryAfterMs ?? 0, fullJitter(attempt, this.#hooks.random));
-    return new Promise((resolve) => setTimeout(resolve, ms));
+    return sleep(ms);
   }
 }

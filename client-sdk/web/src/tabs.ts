@@ -15,8 +15,8 @@ import type { PushBody, Session, Socket, SocketConstructor } from "./session.ts"
 /** A message between tabs. `frame` and `close` concern the connection of one tab. */
 type Note =
   | { readonly kind: "open" | "close"; readonly tab: string }
-  /** A tab that was opened before an update may not send the outbox of the others. */
-  | { readonly kind: "opened"; readonly tab: string; readonly sendsOutbox?: boolean; readonly visitorToken?: string | undefined }
+  /** Without `sendsOutbox`, a tab of release 58b039a would send the outbox itself. */
+  | { readonly kind: "opened"; readonly tab: string; readonly sendsOutbox: true; readonly visitorToken?: string | undefined }
   /** The answer to `open` of a leading tab that has no session. */
   | { readonly kind: "wait"; readonly tab: string }
   | { readonly kind: "frame"; readonly tab: string; readonly to: "leader" | "tab"; readonly data: Uint8Array }
@@ -52,7 +52,6 @@ export class Tabs {
   readonly #inUse = new Map<string, ReturnType<typeof setTimeout>>();
   readonly #sockets = new Map<string, TabSocket>();
   readonly #lead: Lead;
-  #isLeaderOlder = false;
   #leaderToken: string | undefined;
   #isClosed = false;
   #replaced: (() => void) | undefined;
@@ -86,11 +85,6 @@ export class Tabs {
     if (!this.leads) return this.#leaderToken;
     const session = this.#hooks.session();
     return session?.welcome.visitor ? session.token : undefined;
-  }
-
-  /** Whether this tab has to send what waits in the outbox. */
-  get sendsOutbox(): boolean {
-    return this.leads || this.#isLeaderOlder;
   }
 
   /** Returns whether another tab uses the group through this one. */
@@ -181,7 +175,6 @@ export class Tabs {
       return this.#hooks.connect();
     }
     if (note.kind === "offline") return this.#end("the leading tab is not connected");
-    if (note.kind === "opened") this.#isLeaderOlder = !note.sendsOutbox;
     if (!this.leads) return this.#sockets.get(note.tab)?.hear(note);
     switch (note.kind) {
       case "open":
@@ -222,7 +215,7 @@ export class Tabs {
         case "hello": {
           this.#setAway(tab, request.value.away);
           // The other tab sets its clock by the stamp, and this session's latest one may be from before a sleep.
-          const { stamp } = await session.request({ case: "ping", value: { $typeName: "folkmoot.v1.Ping" } }, "pong");
+          const { stamp } = await session.request({ case: "ping", value: {} }, "pong");
           // The other tab activates its groups itself, and stays with this session's node.
           const welcome = create(WelcomeSchema, { ...session.welcome, stamp, active: [] });
           // These are as old as this session, so the other tab asks for them.

@@ -2,6 +2,7 @@
  * Remembers how far the user has read threads, and which ones they follow, until the responses of a server include
  * these changes.
  */
+import { remember } from "./collections.ts";
 import type { ThreadState } from "./gen/folkmoot/v1/threads_pb.ts";
 import { THREAD_MARKS_MAX } from "./limits.ts";
 import type { Item } from "./outbox_items.ts";
@@ -47,11 +48,8 @@ export class ThreadMarks {
     const { group, root, seq } = record;
     const key = keyOf(group, root);
     const mark = { group, root, follow: record.follow ?? this.#waiting.get(key)?.follow };
-    const read = Math.max(seq, this.#read.get(key) ?? 0);
     this.#waiting.set(key, mark);
-    this.#read.delete(key);
-    this.#read.set(key, read);
-    if (this.#read.size > THREAD_MARKS_MAX) this.#read.delete(this.#read.keys().next().value as string);
+    remember(this.#read, key, Math.max(seq, this.#read.get(key) ?? 0), THREAD_MARKS_MAX);
     const end = (): boolean => this.#waiting.get(key) === mark && this.#waiting.delete(key);
     done.then(end, () => end() && this.#read.delete(key));
   }

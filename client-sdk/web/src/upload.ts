@@ -1,6 +1,6 @@
 /** Uploads a file in pieces, and continues after lost connections (tus 1.0). */
 import type { Attachment } from "./attachments.ts";
-import { fullJitter } from "./backoff.ts";
+import { fullJitter, Sleeper } from "./backoff.ts";
 import { Emitter } from "./emitter.ts";
 import type { SealedFile } from "./encryption/files.ts";
 import { FolkmootError, LocalCode, asError, closedError } from "./errors.ts";
@@ -72,6 +72,7 @@ export class Upload extends Emitter<UploadEvents> {
   #path: string | undefined;
   #preview: Upload | undefined;
   #abort = new AbortController();
+  readonly #sleeper = new Sleeper();
   #running = false;
 
   /** `group.media.upload` makes it. */
@@ -139,6 +140,7 @@ export class Upload extends Emitter<UploadEvents> {
 
   #stop(): void {
     this.#abort.abort();
+    this.#sleeper.wake();
     this.#abort = new AbortController();
   }
 
@@ -181,7 +183,7 @@ export class Upload extends Emitter<UploadEvents> {
         }
         this.#error = error;
         this.#set("waiting");
-        await pause(Math.max(error.retryAfterMs, fullJitter(++failures, this.#access.random)), signal);
+        await this.#sleeper.sleep(Math.max(error.retryAfterMs, fullJitter(++failures, this.#access.random)));
         if (this.#state === "waiting") this.#set("sending");
       }
     }
@@ -261,16 +263,4 @@ function attachmentOfJson(text: string): Attachment {
   const placeholder = thumbhash === undefined ? undefined : Uint8Array.from(atob(thumbhash), (c) => c.charCodeAt(0));
   const unknown = { width: undefined, height: undefined, duration: undefined, waveform: undefined, thumbnail: undefined };
   return { ...unknown, ...rest, thumbhash: placeholder };
-}
-
-function pause(ms: number, signal: AbortSignal): Promise<void> {
-  return new Promise((resolve) => {
-    const end = (): void => {
-      clearTimeout(timer);
-      signal.removeEventListener("abort", end);
-      resolve();
-    };
-    const timer = setTimeout(end, ms);
-    signal.addEventListener("abort", end);
-  });
 }

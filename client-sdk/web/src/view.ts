@@ -353,17 +353,16 @@ export class View extends Emitter<ViewEvents> {
 
   /** @internal Shows a reaction of this user, or its removal, until a server confirms it or the result is called. */
   expectReaction(seq: number, emoji: string, on: boolean): () => void {
-    const ends = [this.#responses.expect(seq, emoji, on), ...[...this.#linked].map((view) => view.expectReaction(seq, emoji, on))];
-    this.#report([seq]);
-    return () => {
-      for (const end of ends) end();
-      this.#report([seq]);
-    };
+    return this.#expect(seq, (responses) => responses.expect(seq, emoji, on));
   }
 
   /** @internal The same for a vote. */
   expectVote(seq: number, choices: readonly number[]): () => void {
-    const ends = [this.#responses.expectVote(seq, choices), ...[...this.#linked].map((view) => view.expectVote(seq, choices))];
+    return this.#expect(seq, (responses) => responses.expectVote(seq, choices));
+  }
+
+  #expect(seq: number, begin: (responses: Responses) => () => void): () => void {
+    const ends = [begin(this.#responses), ...[...this.#linked].map((view) => view.#expect(seq, begin))];
     this.#report([seq]);
     return () => {
       for (const end of ends) end();

@@ -1,10 +1,10 @@
 /** The requests that a visitor's session may send. The client refuses all others itself, without asking a server. */
-import { Code, FolkmootError } from "./errors.ts";
+import { Code, type FolkmootError, refusalError } from "./errors.ts";
 
 const ALLOWED =
   /^(ping|findEdges|findGroup|(de)?activate|history|get(Messages|Group|Settings|Profile|Responses|People|StreamText)|sendSignal)$/;
 
 export function refusalForVisitor(request: string): FolkmootError | undefined {
   if (ALLOWED.test(request)) return undefined;
-  return new FolkmootError(Code.Forbidden, "forbidden", "a visitor only watches: connect with a user's token", false);
+  return refusalError(Code.Forbidden, "a visitor only watches: connect with a user's token");
 }

@@ -35,7 +35,9 @@ test("the list of conversations, and opening a group, each delete the messages o
     await eventually(() => first.has(group), "the stored message");
   }
   await eventually(
-    async () => first.client.conversations.list.length === 3 && (await first.store.groups())?.includes(kept) === true,
+    async () =>
+      first.client.conversations.list.length === 3 &&
+      (await first.store.list("conversations"))?.includes(kept) === true,
     "the stored list",
   );
   await ends.pop()?.();

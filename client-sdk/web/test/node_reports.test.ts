@@ -127,7 +127,7 @@ test("a store has the notices offline, and repairs those that an older version h
   await onPhone("notices", token, hasIt);
   await onPhone("notices", undefined, async (client, store) => {
     await hasIt(client);
-    await store.keepOwn(`${await store.own()}`.replace('"moderatorNotices"', '"notices"'));
+    await store.keepList("own", `${await store.list("own")}`.replace('"moderatorNotices"', '"notices"'));
   });
   await onPhone("notices", token, hasIt);
 });

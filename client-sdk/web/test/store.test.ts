@@ -70,16 +70,16 @@ for (const [kind, prepare] of Object.entries(KINDS)) describe(`a store in ${kind
   test("has its values after a restart", async (t) => {
     const open = prepare(t);
     const first = open();
-    assert.deepEqual([await first.device(), await first.owner(), await first.groups()], [undefined, undefined, undefined]);
+    assert.deepEqual([await first.device(), await first.owner(), await first.list("conversations")], [undefined, undefined, undefined]);
     await first.rememberDevice(2n ** 64n - 1n);
     await first.rememberOwner({ cluster: "c", user: ANN });
-    await first.keepGroups("[\"茶\"]");
+    await first.keepList("conversations", "[\"茶\"]");
     await first.keepResponses(GROUP, new Uint8Array([0, 255]));
     for (const [n, text] of [[1, "a\0b 🍵"], [2, ""], [3, "sent"], [3, undefined]] as const) await first.keepDraft(groupOf(n), text);
     assert.equal(first.problem, undefined);
     await first.close();
     const store = open();
-    assert.deepEqual([await store.device(), await store.owner(), await store.groups()], [2n ** 64n - 1n, { cluster: "c", user: ANN }, "[\"茶\"]"]);
+    assert.deepEqual([await store.device(), await store.owner(), await store.list("conversations")], [2n ** 64n - 1n, { cluster: "c", user: ANN }, "[\"茶\"]"]);
     assert.deepEqual(await store.responses(GROUP), new Uint8Array([0, 255]));
     assert.deepEqual(await store.drafts(), new Map([[groupOf(1), "a\0b 🍵"], [groupOf(2), ""]]));
   });
@@ -187,7 +187,7 @@ for (const [kind, prepare] of Object.entries(KINDS)) describe(`a store in ${kind
     change(log, Kind.EDIT, 4, "CAFE, not tea");
     await store.keep(GROUP, log.entries);
     await store.keep(groupOf(2), logOf(["", "other cafe"], groupOf(2)).entries);
-    await store.keepOwn(JSON.stringify({ groups: [[GROUP, { hidden: [{ from: 3, to: 3 }] }]] }));
+    await store.keepList("own", JSON.stringify({ groups: [[GROUP, { hidden: [{ from: 3, to: 3 }] }]] }));
     const found = async (options = {}) => (await store.search("cafe", options)).map(({ text }) => text);
     assert.deepEqual(await found(), ["CAFE, not tea", "other cafe", "Café at nine"]);
     assert.deepEqual([await found({ group: groupOf(2) }), await found({ limit: 1 })], [["other cafe"], ["CAFE, not tea"]]);

@@ -1,6 +1,6 @@
 /** This device in a voice or video call. */
 import { create } from "@bufbuild/protobuf";
-import { fullJitter } from "../backoff.ts";
+import { fullJitter, Sleeper } from "../backoff.ts";
 import type { Folkmoot } from "../client.ts";
 import { Emitter } from "../emitter.ts";
 import { asError, Code, type FolkmootError } from "../errors.ts";
@@ -106,7 +106,7 @@ export class Call extends Emitter<CallEvents> {
    * When to renew the seat with the token of a new session. A seat ends a minute after the application's token expires.
    */
   #renewAt = Infinity;
-  #wake = (): void => {};
+  readonly #sleeper = new Sleeper();
 
   private constructor(client: Folkmoot, group: string, seq: number, options: JoinOptions) {
     super();
@@ -124,7 +124,7 @@ export class Call extends Emitter<CallEvents> {
       client.on("welcome", () => {
         if (this.state === "connected") this.#renew();
         else this.#renewAt = 0;
-        this.#wake();
+        this.#sleeper.wake();
       }),
       () => globalThis.removeEventListener?.("pagehide", leave),
       () => clearInterval(pulse),
@@ -266,21 +266,11 @@ export class Call extends Emitter<CallEvents> {
       }
       if (this.end !== undefined || this.#endsByError()) return;
       const backoff = fullJitter(Math.min(failures, BACKOFF_STEPS), this.#options.random);
-      await this.#sleep(Math.min(Math.max(this.error?.retryAfterMs ?? 0, backoff), FIRST_MS));
+      await this.#sleeper.sleep(Math.min(Math.max(this.error?.retryAfterMs ?? 0, backoff), FIRST_MS));
       const isFirst = this.state === "connecting";
       if (Date.now() - this.#connectedAt < (isFirst ? FIRST_MS : RECONNECT_MS)) continue;
       this.#giveUp(!isFirst ? "lost" : this.error === undefined ? "unreachable" : "refused");
     }
-  }
-
-  #sleep(ms: number): Promise<void> {
-    return new Promise((resolve) => {
-      const timer = setTimeout(resolve, ms);
-      this.#wake = () => {
-        clearTimeout(timer);
-        resolve();
-      };
-    });
   }
 
   /** Connects, and resolves when that connection has ended. */
@@ -401,7 +391,7 @@ export class Call extends Emitter<CallEvents> {
     this.end = why;
     this.sounds = [];
     this.#places = [];
-    this.#wake();
+    this.#sleeper.wake();
     this.#set("ended");
   }
 

@@ -1,4 +1,5 @@
 /** Seals and opens the frames of one device in one call. `docs/protocol-calls.md` has the format. */
+import { remember } from "../collections.ts";
 import { type Bytes, decrypt, deriveKey, encrypt, type FrameKey, joined, numberOf, readHeader } from "./sframe.ts";
 import type { CallKey, CallSource } from "./types.ts";
 
@@ -121,9 +122,7 @@ export class Frames {
     if (plain === undefined) return undefined;
     // Record the stream only after decryption, so that nobody without the key can evict another stream.
     const stream = received.get(kid) ?? { key, highest: counter, seen: 0n };
-    received.delete(kid);
-    received.set(kid, stream);
-    if (received.size > STREAMS_MAX) received.delete(received.keys().next().value as bigint);
+    remember(received, kid, stream, STREAMS_MAX);
     return isNew(stream, counter) ? { kid, plain: joined(start, plain) } : undefined;
   }
 }

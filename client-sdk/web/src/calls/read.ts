@@ -1,7 +1,7 @@
 /** Reads calls without joining them, and without opening their groups. */
 import type { Folkmoot } from "../client.ts";
 import type { CallPerson as WirePerson } from "../gen/folkmoot/v1/calls_pb.ts";
-import { groupIdBytes, userIdText } from "../ids.ts";
+import { groupIdBytes, userIdOrEmpty, userIdText } from "../ids.ts";
 import { type CallSummary, summaryOf } from "./summary.ts";
 import type { CallPerson } from "./types.ts";
 
@@ -32,12 +32,12 @@ export function personOf({ seat, user, name, microphone, camera, screen, hand, r
 
 /** Resolves with undefined if no call is running in the group. */
 export async function readCall(client: Folkmoot, group: string): Promise<CallInfo | undefined> {
-  const value = { $typeName: "folkmoot.v1.GetCall", group: groupIdBytes(group) } as const;
+  const value = { group: groupIdBytes(group) };
   const { call, people, seats, ringMs, caller, callerName } = await client.request({ case: "getCall", value }, "call");
   if (call === undefined) return undefined;
   return {
     ...{ group, seq: Number(call.seq), camera: call.camera, people: people.map(personOf), seats },
-    ...{ ringMs, caller: caller.length === 0 ? "" : userIdText(caller), callerName },
+    ...{ ringMs, caller: userIdOrEmpty(caller), callerName },
     ...(call.rangSeq > 0n && { rangSeq: Number(call.rangSeq) }),
   };
 }
@@ -47,8 +47,7 @@ export async function readCall(client: Folkmoot, group: string): Promise<CallInf
  * message did not start a call.
  */
 export async function readCallSummary(client: Folkmoot, group: string, seq: number): Promise<CallSummary | undefined> {
-  const range = { from: BigInt(seq), to: BigInt(seq) };
-  const value = { $typeName: "folkmoot.v1.GetResponses", group: groupIdBytes(group), ...range } as const;
+  const value = { group: groupIdBytes(group), from: BigInt(seq), to: BigInt(seq) };
   const [message] = (await client.request({ case: "getResponses", value }, "responses")).messages;
   const told = message?.reactions?.call;
   return told && summaryOf(told, message?.own?.ringAnswer);

@@ -1,6 +1,6 @@
 /** The requests that begin and answer calls. */
 import { create } from "@bufbuild/protobuf";
-import { fullJitter } from "../backoff.ts";
+import { fullJitter, withRetries } from "../backoff.ts";
 import type { Folkmoot } from "../client.ts";
 import { asError, Code, closedError, FolkmootError, LocalCode } from "../errors.ts";
 import { AnswerRingSchema } from "../gen/folkmoot/v1/calls_pb.ts";
@@ -13,15 +13,10 @@ const ATTEMPTS = 5;
 /** The error codes that are retried. Other temporary errors, such as a mute or slow mode, last too long for a retry. */
 const BRIEF: readonly number[] = [Code.Busy, Code.Unavailable, Code.Deadline, LocalCode.Disconnected];
 
-async function insist<T>(work: () => Promise<T>, random?: () => number): Promise<T> {
-  for (let attempt = 1; ; attempt++) {
-    try {
-      return await work();
-    } catch (error) {
-      if (attempt === ATTEMPTS || !BRIEF.includes(asError(error).code)) throw error;
-      await new Promise((resolve) => setTimeout(resolve, fullJitter(attempt, random)));
-    }
-  }
+function insist<T>(work: () => Promise<T>, random?: () => number): Promise<T> {
+  return withRetries(work, ({ code }, failures) =>
+    failures < ATTEMPTS && BRIEF.includes(code) ? fullJitter(failures, random) : undefined,
+  );
 }
 
 /**
@@ -49,8 +44,7 @@ export async function answerRing(
 }
 
 async function serverStamp(client: Folkmoot, random?: () => number): Promise<bigint> {
-  const ping = { $typeName: "folkmoot.v1.Ping" } as const;
-  return (await insist(() => client.request({ case: "ping", value: ping }, "pong"), random)).stamp;
+  return (await insist(() => client.request({ case: "ping", value: {} }, "pong"), random)).stamp;
 }
 
 export async function ringInto(client: Folkmoot, group: string, seq: number, users: readonly string[]): Promise<void> {

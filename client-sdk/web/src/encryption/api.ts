@@ -3,7 +3,7 @@ import { create, fromBinary } from "@bufbuild/protobuf";
 import { base64Decode } from "@bufbuild/protobuf/wire";
 import { Emitter } from "../emitter.ts";
 import { readEntry } from "../entry.ts";
-import { Code, encryptionError, FolkmootError } from "../errors.ts";
+import { Code, encryptionError, type FolkmootError, refusalError } from "../errors.ts";
 import { SealedEntrySchema } from "../gen/folkmoot/v1/entry_pb.ts";
 import { EncryptionMode, OwnKeyCopySchema } from "../gen/folkmoot/v1/keys_pb.ts";
 import { groupIdBytes, isEncrypted, sameBytes, userIdBytes } from "../ids.ts";
@@ -33,8 +33,7 @@ import type {
 } from "./types.ts";
 
 function encrypted(group: string): string {
-  if (!isEncrypted(groupIdBytes(group)))
-    throw new FolkmootError(Code.Invalid, "invalid", "this conversation is not encrypted", false);
+  if (!isEncrypted(groupIdBytes(group))) throw refusalError(Code.Invalid, "this conversation is not encrypted");
   return group;
 }
 
@@ -255,7 +254,7 @@ export class Api extends Emitter<EncryptionEvents> implements Encryption {
     const outsiders = users.filter((user) => !readers.includes(user));
     if (outsiders.length === 0) return;
     await this.#chosen.forget(group, outsiders);
-    throw new FolkmootError(Code.NotFound, "not_found", `${outsiders[0]} is no member`, false);
+    throw refusalError(Code.NotFound, `${outsiders[0]} is no member`);
   }
 
   async restart(group: string): Promise<void> {

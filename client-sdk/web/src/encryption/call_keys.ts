@@ -2,16 +2,14 @@
  * Provides the keys of calls. As for messages, a key comes from a verified key tree, and never from a copy of the group
  * key, which a node could forge.
  */
-import { create } from "@bufbuild/protobuf";
 import { hkdf } from "@noble/hashes/hkdf.js";
 import { sha256 } from "@noble/hashes/sha2.js";
 import { concatBytes, utf8ToBytes } from "@noble/hashes/utils.js";
 import type { GroupKey } from "../../wasm/keys.ts";
 import type { CallKey } from "../calls/types.ts";
 import { asError, canSucceedLater, encryptionError, type FolkmootError } from "../errors.ts";
-import { GetGroupKeysSchema } from "../gen/folkmoot/v1/keys_pb.ts";
 import { groupIdBytes } from "../ids.ts";
-import { ask, type Context } from "./host.ts";
+import { type Context, readGroupKeys } from "./host.ts";
 import { checkAccess, type Trees } from "./trees.ts";
 
 /**
@@ -95,8 +93,7 @@ export class KeyWatch {
   look(afterMs = 0): void {
     this.#run("check", afterMs, async () => {
       this.look(LOOK_MS);
-      const value = create(GetGroupKeysSchema, { group: groupIdBytes(this.group) });
-      const { value: home } = await ask(this.#context, { case: "getGroupKeys", value }, "groupKeys");
+      const { value: home } = await readGroupKeys(this.#context, this.group);
       if (home === undefined) return;
       const isLeaving = home.leaving.length > 0;
       this.#oldest = Number(home.oldest);

@@ -4,6 +4,7 @@
  * contacts and every byte of the page. So it can be read only if a new check would give the same result, and never
  * after a recall or after the device has ended.
  */
+import { concatBytes } from "@noble/hashes/utils.js";
 import type { SealedEntry } from "../gen/folkmoot/v1/entry_pb.ts";
 import { randomBytes } from "../ids.ts";
 import { nameOf, type Vault } from "./vault.ts";
@@ -93,9 +94,6 @@ export class CheckedPage {
     if (results.reduce((sum, one) => sum + (one?.proof.length ?? 0), 0) > RECORD_MAX) return;
     const iv = randomBytes(IV) as Uint8Array<ArrayBuffer>;
     const sealed = await crypto.subtle.encrypt({ name: "AES-GCM", iv }, await this.#key, encode(results));
-    const record = new Uint8Array(IV + sealed.byteLength);
-    record.set(iv);
-    record.set(new Uint8Array(sealed), IV);
-    await this.#vault.set(this.#name, record);
+    await this.#vault.set(this.#name, concatBytes(iv, new Uint8Array(sealed)));
   }
 }

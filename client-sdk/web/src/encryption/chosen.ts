@@ -3,15 +3,16 @@
  * read it yet. The device lets them in without asking again, so only calls of the application add to this list, and
  * never anything that a node says.
  */
-import { create, toBinary } from "@bufbuild/protobuf";
+import { create } from "@bufbuild/protobuf";
 import { hexToBytes } from "@noble/hashes/utils.js";
+import { encodeBody } from "../act.ts";
 import { asError, Code, canSucceedLater, type FolkmootError, LocalCode } from "../errors.ts";
 import { SendSchema } from "../gen/folkmoot/v1/client_pb.ts";
 import { JoinBodySchema, Kind } from "../gen/folkmoot/v1/entry_pb.ts";
 import { ChangeInviteSchema } from "../gen/folkmoot/v1/invites_pb.ts";
-import { GetGroupKeysSchema, type GroupKeysValue } from "../gen/folkmoot/v1/keys_pb.ts";
+import type { GroupKeysValue } from "../gen/folkmoot/v1/keys_pb.ts";
 import { groupIdBytes, hex, newClientMsgId, sameBytes, userIdBytes, userIdText } from "../ids.ts";
-import { ask, type Context, needSession } from "./host.ts";
+import { ask, type Context, needSession, readGroupKeys } from "./host.ts";
 import type { Addition, ConversationKeys, Newcomer } from "./types.ts";
 
 const NAME = "group.chosen";
@@ -85,8 +86,7 @@ export class Chosen {
    * nobody gets a `join`, which lets fewer people in.
    */
   async withJoins(group: string, people: readonly Person[]): Promise<Person[]> {
-    const value = create(GetGroupKeysSchema, { group: groupIdBytes(group) });
-    const home = await ask(this.#context, { case: "getGroupKeys", value }, "groupKeys").catch(() => undefined);
+    const home = await readGroupKeys(this.#context, group).catch(() => undefined);
     return people.map(({ user, nick }) => {
       const join = joinOf(home?.value, user);
       return { user, nick, join: join && Number(join.change) };
@@ -199,7 +199,7 @@ export class Chosen {
           return error;
         },
       );
-    const body = toBinary(JoinBodySchema, create(JoinBodySchema, { nick }));
+    const body = encodeBody(JoinBodySchema, { nick });
     const join = create(SendSchema, { group, clientMsgId: hexToBytes(clientMsgId), kind: Kind.JOIN, subject, body });
     const refusal = await refusalOf(ask(this.#context, { case: "send", value: join }, "sent"));
     if (refusal?.code !== Code.Forbidden) return { user, isInvited: false, error: refusal };

@@ -4,6 +4,7 @@
  */
 import { create } from "@bufbuild/protobuf";
 import type { About, Listed, Rows, Status, Write } from "../../wasm/keys.ts";
+import { withRetries } from "../backoff.ts";
 import { asError, Code, encryptionError, FolkmootError, LocalCode } from "../errors.ts";
 import { GetDevicesSchema, type OwnKeys, SetDevicesSchema } from "../gen/folkmoot/v1/keys_pb.ts";
 import { hlcMillis, sameBytes, userIdBytes, userIdText } from "../ids.ts";
@@ -11,7 +12,7 @@ import type { Session } from "../session.ts";
 import { ifRefused } from "./core.ts";
 import { linkTag, takeHandover } from "./handover.ts";
 import { ask, type Context, needSession } from "./host.ts";
-import { backOff } from "./timers.ts";
+import { backOff, backOffMs } from "./timers.ts";
 import type { EncryptionState, KeyDevice } from "./types.ts";
 
 const OWN = "device";
@@ -363,15 +364,11 @@ export class Device {
       })),
     };
     const value = create(SetDevicesSchema, { replaces: current.devices?.change, devices, ownKeys: rows.ownKeys });
-    for (let attempt = 1; ; attempt++) {
-      try {
-        return await ask(this.#context, { case: "setDevices", value }, "ownKeys");
-      } catch (error) {
-        // After `Unavailable`, send the same write again: it may have succeeded despite the error.
-        if (asError(error).code !== Code.Unavailable || attempt === WRITE_TRIES) throw error;
-      }
-      await backOff(attempt);
-    }
+    const request = () => ask(this.#context, { case: "setDevices", value }, "ownKeys");
+    // After `Unavailable`, send the same write again: it may have succeeded despite the error.
+    return withRetries(request, ({ code }, failures) =>
+      code === Code.Unavailable && failures < WRITE_TRIES ? backOffMs(failures) : undefined,
+    );
   }
 
   /**

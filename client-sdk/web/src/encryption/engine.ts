@@ -1,5 +1,5 @@
 /** Wires together the parts of the encryption for one client. `gate.ts` calls it. */
-import { Code, FolkmootError, noEncryption } from "../errors.ts";
+import { Code, noEncryption, refusalError } from "../errors.ts";
 import type { SealedEntry } from "../gen/folkmoot/v1/entry_pb.ts";
 import { groupIdText, hlcMillis, isEncrypted, sameBytes, userIdBytes } from "../ids.ts";
 import { FIRST_PAGE } from "../limits.ts";
@@ -33,8 +33,8 @@ function encryptedGroupOf({ value }: Request | PushBody): string | undefined {
 
 export class Engine {
   readonly encryption: Api;
+  readonly device: Device;
   readonly #context: Context;
-  readonly #device: Device;
   readonly #keyring: Keyring;
   readonly #readers: Readers;
   readonly #opener: Opener;
@@ -61,7 +61,7 @@ export class Engine {
     const device = new Device(context, (before) => this.#deviceChanged(before));
     const chosen = new Chosen(context);
     this.#context = context;
-    this.#device = device;
+    this.device = device;
     this.#keyring = new Keyring(context, device, (group) => this.#trees.updateSoon(group));
     this.#readers = new Readers(context, (group) => this.#trees.update(group));
     this.#opener = new Opener(context, device, this.#keyring, this.#readers, async (group, leaves) => {
@@ -91,19 +91,11 @@ export class Engine {
     context.timers.run("load the keys", 0, () => device.load());
   }
 
-  storedDevice(): Promise<bigint | undefined> {
-    return this.#device.storedId();
-  }
-
-  askingForKeys(): void {
-    this.#device.asking();
-  }
-
   /**
    * Call this when a session has begun. It checks the device's keys, and retries the entries that are still unreadable.
    */
   attach(): void {
-    this.#device.attach();
+    this.device.attach();
     this.#refreshAfter(0);
     this.#opener.retryAll();
   }
@@ -128,7 +120,7 @@ export class Engine {
     const group = groupIdText(body.value.group);
     this.#trees.changed(group);
     if (!isSelfGroup(group)) return;
-    this.#device.doubt();
+    this.device.doubt();
     this.#trees.allChanged();
     this.#refreshAfter(0);
   }
@@ -157,10 +149,10 @@ export class Engine {
    * Rejects if the recovery key is not marked as saved, because the user may then still need the keys on this device.
    */
   async checkRecoveryKey(): Promise<void> {
-    await this.#device.load();
+    await this.device.load();
     if (!this.encryption.isRecoveryKeyUnsaved) return;
     const why = "the recovery key is not marked as saved, so nothing was deleted: let the user save one first";
-    throw new FolkmootError(Code.Forbidden, "forbidden", why, false);
+    throw refusalError(Code.Forbidden, why);
   }
 
   /** Deletes the keys if they are kept outside the store, in the option `keys`. */
@@ -195,18 +187,18 @@ export class Engine {
   #refreshAfter(ms: number): void {
     this.#context.timers.run("check the devices", ms, async () => {
       if (this.#context.host.session() === undefined) return; // the next session begins again
-      if (ms > 0) this.#device.doubt();
+      if (ms > 0) this.device.doubt();
       try {
-        await this.#device.refreshOnce();
+        await this.device.refreshOnce();
         this.#sweep.runInBackground();
       } finally {
-        this.#refreshAfter(askAgainAfter(this.#device.linkAskedAt));
+        this.#refreshAfter(askAgainAfter(this.device.linkAskedAt));
       }
     });
   }
 
   #deviceChanged(before: EncryptionState): void {
-    const { state, generation, problem } = this.#device;
+    const { state, generation, problem } = this.device;
     if (state === "ended") for (const part of [this.#keyring, this.#readers, this.#opener]) part.forget();
     const isUnlocked = before !== "ready" && before !== "loading";
     if (state === "ready" && problem === undefined && (isUnlocked || this.#inbound.lacksDrafts)) {
@@ -219,7 +211,7 @@ export class Engine {
       this.#trees.allChanged();
       this.#sweep.runInBackground();
     }
-    if (this.#device.linkAskedAt !== undefined) this.#refreshAfter(askAgainAfter(this.#device.linkAskedAt));
+    if (this.device.linkAskedAt !== undefined) this.#refreshAfter(askAgainAfter(this.device.linkAskedAt));
     this.encryption.emit("change", undefined);
   }
 }

@@ -1,8 +1,8 @@
 /** Helpers that read entries in the encrypted form in which the node stores them. */
-import { create, fromBinary } from "@bufbuild/protobuf";
+import { fromBinary } from "@bufbuild/protobuf";
 import type { Header } from "../../wasm/keys.ts";
 import type { Entry } from "../entry.ts";
-import { GetMessagesSchema, type Messages, type Send } from "../gen/folkmoot/v1/client_pb.ts";
+import type { Messages, Send } from "../gen/folkmoot/v1/client_pb.ts";
 import { type EntryHeader, EntryHeaderSchema, Kind, type SealedEntry } from "../gen/folkmoot/v1/entry_pb.ts";
 import { groupIdBytes } from "../ids.ts";
 import { MESSAGES_AT_ONCE } from "../limits.ts";
@@ -43,10 +43,7 @@ export async function fetchEntries(
   const all: Pick<Messages, "entries" | "changes"> = { entries: [], changes: [] };
   const missing = new Set(seqs);
   while (missing.size > 0) {
-    const value = create(GetMessagesSchema, {
-      group: groupIdBytes(group),
-      seqs: [...missing].slice(0, MESSAGES_AT_ONCE),
-    });
+    const value = { group: groupIdBytes(group), seqs: [...missing].slice(0, MESSAGES_AT_ONCE) };
     const { entries, changes } = await ask(context, { case: "getMessages", value }, "messages");
     const found = entries.filter((entry) => missing.delete(headerOf(entry).seq));
     if (found.length === 0) for (const seq of value.seqs) missing.delete(seq);

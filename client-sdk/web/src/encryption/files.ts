@@ -3,6 +3,7 @@
  * which a node does in unencrypted conversations.
  */
 import type { Attachment } from "../attachments.ts";
+import { backgroundTimeout } from "../backoff.ts";
 import { encryptionError, protocolError } from "../errors.ts";
 import { splitSecret, withSecret } from "../file_secret.ts";
 import { randomBytes, sameBytes } from "../ids.ts";
@@ -120,8 +121,7 @@ export function addressOf(object: string, read: () => Promise<Blob>): Promise<st
     addresses.delete(object);
     url.then((address) => URL.revokeObjectURL(address)).catch(() => {});
   };
-  const timer = setTimeout(free, MEDIA_KEY_MS);
-  (timer as { unref?: () => void }).unref?.();
+  const timer = backgroundTimeout(free, MEDIA_KEY_MS);
   addresses.set(object, { url, timer });
   url.catch(free);
   return url;

@@ -1,6 +1,7 @@
 /** The interfaces through which the parts of the encryption use the client and each other. */
 import type { ConnectOptions } from "../client_types.ts";
 import { disconnected, type FolkmootError } from "../errors.ts";
+import { groupIdBytes } from "../ids.ts";
 import type { Platform } from "../platform/platform.ts";
 import { type Reply, type ReplyCase, type RequestShape, replyOf, type Session } from "../session.ts";
 import type { Core } from "./core.ts";
@@ -44,9 +45,6 @@ export async function ask<K extends ReplyCase>(context: Context, request: Reques
   return replyOf(await needSession(context).forward(request), expect);
 }
 
-/** Inserts a value as the newest of a bounded map, and evicts the oldest if there are more than `most`. */
-export function remember<K, V>(map: Map<K, V>, key: K, value: V, most: number): void {
-  map.delete(key);
-  map.set(key, value);
-  if (map.size > most) map.delete(map.keys().next().value as K);
-}
+/** Asks the home of a conversation for the state of its keys. `withTree` also fetches the MLS tree. */
+export const readGroupKeys = (context: Context, group: string, withTree = false): Promise<Reply<"groupKeys">> =>
+  ask(context, { case: "getGroupKeys", value: { group: groupIdBytes(group), withTree } }, "groupKeys");

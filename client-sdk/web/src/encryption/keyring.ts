@@ -5,11 +5,12 @@
 import { create } from "@bufbuild/protobuf";
 import { sha256 } from "@noble/hashes/sha2.js";
 import { hexToBytes } from "@noble/hashes/utils.js";
+import { remember } from "../collections.ts";
 import { GetKeyCopiesSchema, type OwnKeyCopy } from "../gen/folkmoot/v1/keys_pb.ts";
 import { groupIdBytes, hex } from "../ids.ts";
 import { ifRefused } from "./core.ts";
 import type { Device } from "./device.ts";
-import { ask, type Context, remember } from "./host.ts";
+import { ask, type Context } from "./host.ts";
 import { nameOf } from "./vault.ts";
 
 const KEYS_OF_GROUP = 1_000;

@@ -1,6 +1,7 @@
 /** Decrypts entries. For each entry that stays unreadable, it records why, and retries while that can help. */
 import { fromBinary } from "@bufbuild/protobuf";
 import type { Sealed } from "../../wasm/keys.ts";
+import { remember } from "../collections.ts";
 import { asError, encryptionError } from "../errors.ts";
 import { Cipher, type EntryHeader, Kind, type SealedEntry } from "../gen/folkmoot/v1/entry_pb.ts";
 import { EncryptedBodySchema, UnreadableReason } from "../gen/folkmoot/v1/keys_pb.ts";
@@ -10,7 +11,7 @@ import { openings, type Signer, type Unreadable, unreadable } from "../opened.ts
 import { type Checked, CheckedPage } from "./checked_page.ts";
 import type { Device } from "./device.ts";
 import { boundOf, fetchEntries, headerOf, WRITTEN } from "./entries.ts";
-import { ask, type Context, remember } from "./host.ts";
+import { ask, type Context } from "./host.ts";
 import type { Keyring } from "./keyring.ts";
 import type { Readers } from "./readers.ts";
 import { isChatOf } from "./tree_update.ts";

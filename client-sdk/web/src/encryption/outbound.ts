@@ -1,7 +1,9 @@
 /** Decides which requests may be sent for an encrypted conversation, and encrypts their content. */
-import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
+import { create, fromBinary } from "@bufbuild/protobuf";
 import { base64Encode } from "@bufbuild/protobuf/wire";
-import { asError, Code, encryptionError, FolkmootError, protocolError } from "../errors.ts";
+import { encodeBody } from "../act.ts";
+import { remember } from "../collections.ts";
+import { asError, Code, encryptionError, FolkmootError, protocolError, refusalError } from "../errors.ts";
 import type { StartCall } from "../gen/folkmoot/v1/calls_pb.ts";
 import { type Send, SendSchema, type Settled } from "../gen/folkmoot/v1/client_pb.ts";
 import { Cipher, ContentSchema, Kind, PollRulesSchema } from "../gen/folkmoot/v1/entry_pb.ts";
@@ -12,7 +14,7 @@ import { type PushBody, type Request, replyOf, type Session } from "../session.t
 import type { Chosen, Person } from "./chosen.ts";
 import type { Device } from "./device.ts";
 import { boundOf, WRITTEN } from "./entries.ts";
-import { type Context, remember } from "./host.ts";
+import type { Context } from "./host.ts";
 import type { KnownMessage, Opener } from "./opener.ts";
 import { openReactors, pollOrder, sealEmoji } from "./responses.ts";
 import { backOff } from "./timers.ts";
@@ -40,12 +42,7 @@ const EVENTS: ReadonlySet<Kind> = new Set([
 const SEAL_TRIES = 6;
 
 const unavailable = (what: string): FolkmootError =>
-  new FolkmootError(
-    Code.Forbidden,
-    "forbidden",
-    `${what} is not available in an encrypted conversation: the server could read it`,
-    false,
-  );
+  refusalError(Code.Forbidden, `${what} is not available in an encrypted conversation: the server could read it`);
 
 /**
  * Returns `known`, or throws if the message is doubted or contested. A reaction or a vote is encrypted with its
@@ -54,7 +51,7 @@ const unavailable = (what: string): FolkmootError =>
 function trusted(known: KnownMessage): KnownMessage {
   if (!known.isDoubted && !known.isContested) return known;
   const why = "nothing proves that a reader wrote this message, so the server might read a reaction or a vote";
-  throw new FolkmootError(Code.Forbidden, "forbidden", why, false);
+  throw refusalError(Code.Forbidden, why);
 }
 
 /**
@@ -82,10 +79,7 @@ function withFilesAndPoll(send: Send): Send {
  */
 async function earlierResult(session: Session, send: Send, obstacle: FolkmootError): Promise<PushBody> {
   if (obstacle.temporary || obstacle.code < Code.NotFound) throw obstacle;
-  const body = toBinary(
-    EncryptedBodySchema,
-    create(EncryptedBodySchema, { salt: new Uint8Array(16), box: new Uint8Array(16) }),
-  );
+  const body = encodeBody(EncryptedBodySchema, { salt: new Uint8Array(16), box: new Uint8Array(16) });
   const value = { ...send, body, cipher: Cipher.MLS, key: 2n ** 64n - 1n };
   return session.forward({ case: "send", value }).catch(() => Promise.reject(obstacle));
 }
@@ -132,8 +126,7 @@ export class Outbound {
       case "voteIn": {
         const order = await pollOrder(core, trusted(await this.#message(group, request.value.seq)));
         const choices = request.value.choices.map((option) => order.indexOf(option)).sort((a, b) => a - b);
-        if (choices.includes(-1))
-          throw new FolkmootError(Code.Invalid, "invalid", "the poll has no such option", false);
+        if (choices.includes(-1)) throw refusalError(Code.Invalid, "the poll has no such option");
         return sendWith(request, { choices });
       }
       case "getReactors": {
@@ -259,7 +252,7 @@ export class Outbound {
       clientMsgId: start.clientMsgId,
       kind: Kind.MESSAGE,
       mentions: ring,
-      body: toBinary(ContentSchema, create(ContentSchema, { text: CALL_TEXT })),
+      body: encodeBody(ContentSchema, { text: CALL_TEXT }),
     });
     return this.#sendMessage(session, group, plain, ({ body, key, keyCheck }) => ({
       case: "startCall",
@@ -285,7 +278,7 @@ export class Outbound {
       if (result instanceof FolkmootError) return earlierResult(session, send, result);
       const { number, check, salt, sealed } = result;
       if (send.kind !== Kind.EDIT && !this.#accepted.has(id)) this.#keepOrder(group, number);
-      const body = toBinary(EncryptedBodySchema, create(EncryptedBodySchema, { salt, box: sealed }));
+      const body = encodeBody(EncryptedBodySchema, { salt, box: sealed });
       const value = { ...send, body, cipher: Cipher.MLS, key: BigInt(number), keyCheck: check };
       try {
         const reply = await session.forward(requestOf(value));

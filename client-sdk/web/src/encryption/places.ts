@@ -1,5 +1,5 @@
 /** Removes the location metadata from a photo or a video. It decodes nothing, and keeps the orientation. */
-import { Code, FolkmootError } from "../errors.ts";
+import { Code, refusalError } from "../errors.ts";
 
 /** Maximum number of bytes that are read into memory at once: a whole picture, or the metadata of a video. */
 const READ_MAX = 256 * 1024 * 1024;
@@ -15,8 +15,7 @@ const textAt = (bytes: Bytes, at: number, length: number): string =>
 const viewOf = (bytes: Bytes): DataView => new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
 
 async function read(file: Blob): Promise<Bytes> {
-  if (file.size > READ_MAX)
-    throw new FolkmootError(Code.TooLarge, "too_large", "the file is too large to remove its place", false);
+  if (file.size > READ_MAX) throw refusalError(Code.TooLarge, "the file is too large to remove its place");
   return new Uint8Array(await file.arrayBuffer());
 }
 

@@ -3,11 +3,12 @@
  * a node could encrypt a message and sign it with an account of its own. The only proof is a key tree seen by this
  * device, or by the device that linked it.
  */
+import { remember } from "../collections.ts";
 import { encryptionError } from "../errors.ts";
 import { hex, isDirect, userIdBytes } from "../ids.ts";
 import { ifRefused } from "./core.ts";
 import { handedReaders, type SeenReader } from "./handover.ts";
-import { type Context, remember } from "./host.ts";
+import type { Context } from "./host.ts";
 import { readNotes } from "./tree_update.ts";
 
 const GROUPS_IN_MEMORY = 200;

@@ -3,7 +3,7 @@
  * whose mapping to the options only members know.
  */
 import { fromBinary } from "@bufbuild/protobuf";
-import { Code, FolkmootError } from "../errors.ts";
+import { Code, refusalError } from "../errors.ts";
 import { ContentSchema } from "../gen/folkmoot/v1/entry_pb.ts";
 import type { MessageResponses, Reactor } from "../gen/folkmoot/v1/responses_pb.ts";
 import { POLL_OPTIONS_MAX } from "../limits.ts";
@@ -20,7 +20,7 @@ function isEmoji(text: string): boolean {
 }
 
 export function sealEmoji(core: Core, { key, message }: KnownMessage, text: string): Promise<string> {
-  if (!isEmoji(text)) throw new FolkmootError(Code.Invalid, "invalid", "emoji: must be one emoji or letter", false);
+  if (!isEmoji(text)) throw refusalError(Code.Invalid, "emoji: must be one emoji or letter");
   return core.call("sealReaction", { key, message, text });
 }
 

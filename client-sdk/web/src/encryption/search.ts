@@ -1,8 +1,7 @@
 /** Answers a search in one encrypted conversation: it reads the log backwards, so the words stay on the device. */
 import { create } from "@bufbuild/protobuf";
 import { readEntry } from "../entry.ts";
-import { Code, FolkmootError } from "../errors.ts";
-import { HistorySchema } from "../gen/folkmoot/v1/client_pb.ts";
+import { Code, FolkmootError, refusalError } from "../errors.ts";
 import {
   type Search,
   type SearchHit,
@@ -27,7 +26,7 @@ const DAY_MS = 86_400_000;
 
 type Test = (message: Message) => boolean;
 
-const invalid = (why: string): FolkmootError => new FolkmootError(Code.Invalid, "invalid", why, false);
+const invalid = (why: string): FolkmootError => refusalError(Code.Invalid, why);
 
 /** Returns a function that says how a message matches the search, if it does. */
 function parse(search: Search, me: string): (message: Message) => Found | undefined {
@@ -67,12 +66,7 @@ export async function searchLog(context: Context, opener: Opener, search: Search
   if (!Number.isSafeInteger(before) || before < 0) throw invalid("page: must be `next` of the previous page");
   const hits: SearchHit[] = [];
   for (let pages = 0; pages < LOG_PAGES && hits.length < limit && before !== 1; pages++) {
-    const value = create(HistorySchema, {
-      group: search.group,
-      before: BigInt(before),
-      limit: LARGE_PAGE,
-      backward: true,
-    });
+    const value = { group: search.group, before: BigInt(before), limit: LARGE_PAGE, backward: true };
     const page = await ask(context, { case: "history", value }, "log");
     await opener.open(group, page.entries);
     const entries = page.entries.map(readEntry);

@@ -1,5 +1,5 @@
 /** Schedules and retries background work, which ends when the client closes. */
-import { fullJitter } from "../backoff.ts";
+import { fullJitter, sleep } from "../backoff.ts";
 import { asError, canSucceedLater, type FolkmootError, LocalCode } from "../errors.ts";
 
 /** Added to the pause for each failure in a row, up to a minute: some causes last for days. */
@@ -73,5 +73,6 @@ export class Timers {
 export const askAgainAfter = (since = -Infinity): number =>
   Math.min(Math.max((performance.now() - since) / 10, ASK_AGAIN_MIN_MS), ASK_AGAIN_MAX_MS);
 
-export const backOff = (attempt: number): Promise<void> =>
-  new Promise((resolve) => setTimeout(resolve, fullJitter(Math.min(attempt, 3))));
+/** A short random pause before the next attempt of a request that has lost a race, in milliseconds. */
+export const backOffMs = (attempt: number): number => fullJitter(Math.min(attempt, 3));
+export const backOff = (attempt: number): Promise<void> => sleep(backOffMs(attempt));

@@ -4,20 +4,14 @@ import { blake3 } from "@noble/hashes/blake3.js";
 import type { Change, GroupKey, Listed, Next, Rekey, View } from "../../wasm/keys.ts";
 import { asError, Code, encryptionError, protocolError } from "../errors.ts";
 import { Kind, MemberStatus } from "../gen/folkmoot/v1/entry_pb.ts";
-import {
-  GetGroupKeysSchema,
-  GroupKeysValueSchema,
-  type KeyTreeValue,
-  RekeyBodySchema,
-  RekeySchema,
-} from "../gen/folkmoot/v1/keys_pb.ts";
+import { GroupKeysValueSchema, type KeyTreeValue, RekeyBodySchema, RekeySchema } from "../gen/folkmoot/v1/keys_pb.ts";
 import { allPages } from "../group_lists.ts";
 import { groupIdBytes, hex, hlcMillis, isDirect, newClientMsgId, sameBytes, userIdBytes, userIdText } from "../ids.ts";
 import type { Choice, Chosen } from "./chosen.ts";
 import { ifRefused } from "./core.ts";
 import type { Device } from "./device.ts";
 import { fetchEntries, headerOf } from "./entries.ts";
-import { ask, type Context, needSession } from "./host.ts";
+import { ask, type Context, needSession, readGroupKeys } from "./host.ts";
 import { readCopies } from "./keyring.ts";
 import { backOff } from "./timers.ts";
 import type { ConversationKeys } from "./types.ts";
@@ -185,8 +179,7 @@ export class TreeUpdate {
   }
 
   async #readHome(withTree = false): Promise<void> {
-    const value = create(GetGroupKeysSchema, { group: this.#id, withTree });
-    const answer = await ask(this.#context, { case: "getGroupKeys", value }, "groupKeys");
+    const answer = await readGroupKeys(this.#context, this.#group, withTree);
     if (answer.value?.change !== this.#home.change) this.#lists.clear(); // they must not be older than the tree
     this.#home = answer.value ?? create(GroupKeysValueSchema);
     this.#tree = answer.tree;

@@ -1,16 +1,16 @@
 /** Decides when the keys of a conversation are brought up to date, and encrypts with them. */
 import { create } from "@bufbuild/protobuf";
 import type { GroupKey, Header, Keys } from "../../wasm/keys.ts";
+import { remember } from "../collections.ts";
 import { asError, Code, encryptionError, type FolkmootError } from "../errors.ts";
 import { SendSchema } from "../gen/folkmoot/v1/client_pb.ts";
 import type { Head } from "../gen/folkmoot/v1/entry_pb.ts";
-import { GetGroupKeysSchema } from "../gen/folkmoot/v1/keys_pb.ts";
 import { groupIdBytes, isDirect, PLACED_LEN, userIdText } from "../ids.ts";
 import type { Session } from "../session.ts";
 import type { Choice, Chosen } from "./chosen.ts";
 import { type Device, noKeys } from "./device.ts";
 import { boundOf } from "./entries.ts";
-import { ask, type Context, remember } from "./host.ts";
+import { type Context, readGroupKeys } from "./host.ts";
 import { askAgainAfter } from "./timers.ts";
 import { readNotes, type TreeNotes, TreeUpdate, type Wish } from "./tree_update.ts";
 import type { ConversationKeys } from "./types.ts";
@@ -119,8 +119,7 @@ export class Trees {
     const update = async () => this.#active.has(group) && this.update(group);
     timers.run(`look at ${group}`, LOOK_AFTER_MS, async () => {
       if (!this.#active.has(group)) return;
-      const value = create(GetGroupKeysSchema, { group: groupIdBytes(group) });
-      const home = await ask(this.#context, { case: "getGroupKeys", value }, "groupKeys");
+      const home = await readGroupKeys(this.#context, group);
       const pause = home.value?.leaving.length ? (host.options.random ?? Math.random)() * REKEY_WITHIN_MS : 0;
       timers.run(`update ${group}`, pause, update);
     });
@@ -136,8 +135,7 @@ export class Trees {
     this.#context.timers.run(`see who waits in ${group}`, LOOK_AT_CLOSED_MS, async () => {
       const status = await this.lastStatus(group);
       if (status.access !== "ready" || this.#active.has(group)) return;
-      const value = create(GetGroupKeysSchema, { group: groupIdBytes(group) });
-      const home = await ask(this.#context, { case: "getGroupKeys", value }, "groupKeys");
+      const home = await readGroupKeys(this.#context, group);
       const waiting = home.value?.waiting.map(userIdText) ?? [];
       // Report the status even if the list is unchanged: another tab may have stored the change first.
       if (waiting.join() === status.waiting.join()) this.#hooks.checked(await this.lastStatus(group));

@@ -3,7 +3,15 @@
  * of groups again: meanwhile, the user may have joined or left any group, and the server may have been restored.
  */
 import { create } from "@bufbuild/protobuf";
-import { asError, Code, canSucceedLater, encryptionError, FolkmootError, protocolError } from "../errors.ts";
+import {
+  asError,
+  Code,
+  canSucceedLater,
+  encryptionError,
+  FolkmootError,
+  protocolError,
+  refusalError,
+} from "../errors.ts";
 import { GetGroupSchema, type GroupSummary, HistorySchema } from "../gen/folkmoot/v1/client_pb.ts";
 import { allPages } from "../group_lists.ts";
 import { groupIdBytes, groupIdText, hex, selfGroupBytes, userIdText } from "../ids.ts";
@@ -280,7 +288,7 @@ export class Reader implements NewsListener {
     }
     if (this.#groups.size + [...listed.keys()].filter((id) => !this.#groups.has(id)).length > INCOMING_GROUPS_MAX) {
       const help = `a session hears of at most ${INCOMING_GROUPS_MAX} groups: leave finished ones, or receive messages with hooks`;
-      throw new FolkmootError(Code.TooLarge, "too_large", help, false);
+      throw refusalError(Code.TooLarge, help);
     }
     if (start === "now") {
       this.#saving = this.#saveHeads(listed);

@@ -2,7 +2,7 @@
 import { create } from "@bufbuild/protobuf";
 import { asError } from "../errors.ts";
 import { GetStreamTextSchema, type StreamPiece } from "../gen/folkmoot/v1/live_pb.ts";
-import { userIdText } from "../ids.ts";
+import { userIdOrEmpty } from "../ids.ts";
 import { GROWING_TEXTS_MAX, STREAM_ASK_MS, STREAM_TEXT_MAX } from "../limits.ts";
 import type { Session } from "../session.ts";
 import type { View } from "../view.ts";
@@ -58,7 +58,7 @@ export class GrowingTexts {
     const message = this.#view.get(seq);
     // A piece can overtake its message, or the edit that continues an interrupted one.
     if (message?.streaming !== "writing") this.#missedTo = Math.max(this.#missedTo, seq);
-    else if (message.sender === (piece.sender.length === 0 ? "" : userIdText(piece.sender))) this.#add(seq, piece);
+    else if (message.sender === userIdOrEmpty(piece.sender)) this.#add(seq, piece);
   }
 
   #follow(seq: number): Growing | undefined {

@@ -1,6 +1,6 @@
 /** Sends signals, and stops streamed messages. A client loads this module at its first use. */
 import { create } from "@bufbuild/protobuf";
-import { asError, Code, FolkmootError } from "../errors.ts";
+import { asError, Code, type FolkmootError, refusalError } from "../errors.ts";
 import { type SendSignal, SendSignalSchema } from "../gen/folkmoot/v1/live_pb.ts";
 import { isEncrypted } from "../ids.ts";
 import {
@@ -21,7 +21,7 @@ import { byteLength, tooLarge } from "./text.ts";
 export function refuseEncrypted(group: Uint8Array): void {
   if (!isEncrypted(group)) return;
   const text = "an encrypted conversation has neither signals nor streamed messages: send a message instead";
-  throw new FolkmootError(Code.Forbidden, "forbidden", text, false);
+  throw refusalError(Code.Forbidden, text);
 }
 
 async function sendSignal(session: Session, group: Uint8Array, name: string, signal: SendSignal["signal"]) {
@@ -40,7 +40,7 @@ export async function sendValue(
   isWatching: boolean,
 ): Promise<void> {
   if (typeof value !== "string") throw new TypeError("the value of a signal must be a string, such as JSON");
-  if (isWatching) throw new FolkmootError(Code.Forbidden, "forbidden", "only members send values: join first", false);
+  if (isWatching) throw refusalError(Code.Forbidden, "only members send values: join first");
   if (byteLength(value) > SIGNAL_VALUE_MAX) throw tooLarge("the value of a signal", SIGNAL_VALUE_MAX);
   await sendSignal(session, group, name, { case: "value", value });
 }

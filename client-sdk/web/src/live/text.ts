@@ -1,5 +1,5 @@
 /** Measures texts as the protocol does: in bytes of UTF-8. */
-import { Code, FolkmootError } from "../errors.ts";
+import { Code, type FolkmootError, refusalError } from "../errors.ts";
 import { STREAM_CUT_RANGE } from "../limits.ts";
 
 const utf8 = new TextEncoder();
@@ -37,4 +37,4 @@ export function fullPart(text: string, most: number): string {
 }
 
 export const tooLarge = (what: string, most: number): FolkmootError =>
-  new FolkmootError(Code.TooLarge, "too_large", `${what} can have at most ${most} bytes`, false);
+  refusalError(Code.TooLarge, `${what} can have at most ${most} bytes`);

@@ -1,7 +1,8 @@
 /** Writes a streamed message, and further ones if its text is long. A client loads this module at its first use. */
 import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
+import { Sleeper, sleep } from "../backoff.ts";
 import { readEntry } from "../entry.ts";
-import { asError, Code, FolkmootError, ignorable, LocalCode } from "../errors.ts";
+import { asError, Code, FolkmootError, ignorable, LocalCode, refusalError } from "../errors.ts";
 import { GetMessagesSchema, type Send, SendSchema } from "../gen/folkmoot/v1/client_pb.ts";
 import { type Content, ContentSchema, Kind } from "../gen/folkmoot/v1/entry_pb.ts";
 import { AppendPieceSchema, GetStreamTextSchema, Streaming } from "../gen/folkmoot/v1/live_pb.ts";
@@ -174,7 +175,7 @@ class Messages {
     // Only the first message has the files and the mentions.
     const plain = earlier > 0 && { body: toBinary(ContentSchema, this.content), mentions: [], mentionsAll: false };
     const { seq, repeated } = await sendEntry(retry, { ...this.#placeholder, ...plain, clientMsgId });
-    if (seq === 0) throw new FolkmootError(Code.Invalid, "invalid", "the placeholder is a command of a bot", false);
+    if (seq === 0) throw refusalError(Code.Invalid, "the placeholder is a command of a bot");
     this.seqs.push(seq);
     return repeated;
   }
@@ -218,8 +219,8 @@ class Writer implements StreamWriter {
   #hasNews = false;
   #idleAsks = 0;
   #isRunning = false;
-  /** Ends the wait between two idle requests. */
-  #wake: (() => void) | undefined;
+  /** The wait between two idle requests. */
+  readonly #sleeper = new Sleeper();
   /** Why no server takes further pieces. */
   #over: FolkmootError | undefined;
   #ending: Promise<void> | undefined;
@@ -268,7 +269,7 @@ class Writer implements StreamWriter {
       }),
     );
     this.#start.onEnd?.(this.#ending);
-    this.#wake?.();
+    this.#sleeper.wake();
     return this.#ending;
   }
 
@@ -278,7 +279,7 @@ class Writer implements StreamWriter {
     if (!this.#take(piece, replaces)) return;
     this.#hasNews = true;
     this.#idleAsks = 0;
-    this.#wake?.();
+    this.#sleeper.wake();
     void this.#run();
   }
 
@@ -301,7 +302,7 @@ class Writer implements StreamWriter {
 
   #abort(why: FolkmootError): void {
     this.#over ??= why;
-    this.#wake?.();
+    this.#sleeper.wake();
     this.#aborter.abort(this.#over);
   }
 
@@ -320,13 +321,13 @@ class Writer implements StreamWriter {
     this.#others.set(this.#key, this);
     if (older !== undefined) older.#abort(ending("superseded"));
     const { host } = this.#start;
-    const stopListening = host.on("state", () => this.#wake?.());
+    const stopListening = host.on("state", () => this.#sleeper.wake());
     try {
       while (this.#isOpen && (this.#hasNews || this.#idleAsks++ < STREAM_IDLE_ASKS)) {
-        if (!this.#hasNews) await this.#idle();
+        if (!this.#hasNews) await this.#sleeper.sleep(STREAM_ASK_MS - PIECE_INTERVAL_MS);
         if (this.#isOpen && this.#needsNextMessage) await this.#handOver();
         await persist(host, (session) => this.#sendPiece(session), this.signal);
-        if (this.#isOpen) await new Promise((resolve) => setTimeout(resolve, PIECE_INTERVAL_MS));
+        if (this.#isOpen) await sleep(PIECE_INTERVAL_MS);
       }
     } catch (thrown) {
       const error = asError(thrown);
@@ -369,16 +370,6 @@ class Writer implements StreamWriter {
       this.#handover = undefined;
     });
     return this.#handover;
-  }
-
-  #idle(): Promise<void> {
-    return new Promise((resolve) => {
-      const timer = setTimeout(resolve, STREAM_ASK_MS - PIECE_INTERVAL_MS);
-      this.#wake = () => {
-        clearTimeout(timer);
-        resolve();
-      };
-    });
   }
 
   async #sendPiece(session: Session): Promise<void> {

@@ -1,4 +1,5 @@
 /** A note as one device has it: what the home has confirmed, and the edits that it has not. This module does no I/O. */
+import { base64Decode, base64Encode } from "@bufbuild/protobuf/wire";
 import { Code } from "../errors.ts";
 import type { NoteValue } from "../gen/folkmoot/v1/notes_pb.ts";
 import { hex, randomBytes } from "../ids.ts";
@@ -38,10 +39,8 @@ interface Progress {
 export const newId = (): string => hex(randomBytes(8));
 export const idNumber = (id: string): bigint => BigInt(`0x${id}`);
 
-const toBase64 = (bytes: Uint8Array): string => btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join(""));
-const fromBase64 = (text: string): Uint8Array => Uint8Array.from(atob(text), (letter) => letter.charCodeAt(0));
-const toText = (_: string, value: unknown): unknown => (value instanceof Uint8Array ? { base64: toBase64(value) } : value);
-const fromText = (_: string, value: { base64?: string } | null): unknown => (value?.base64 === undefined ? value : fromBase64(value.base64));
+const toText = (_: string, value: unknown): unknown => (value instanceof Uint8Array ? { base64: base64Encode(value) } : value);
+const fromText = (_: string, value: { base64?: string } | null): unknown => (value?.base64 === undefined ? value : base64Decode(value.base64));
 
 export class NoteDraft {
   readonly #automerge: Automerge;

@@ -1,6 +1,6 @@
 /** An open note: it sends the edits of the user, and merges those of the other members. */
 import { create } from "@bufbuild/protobuf";
-import { fullJitter } from "../backoff.ts";
+import { fullJitter, sleep } from "../backoff.ts";
 import type { Folkmoot } from "../client.ts";
 import { Emitter } from "../emitter.ts";
 import { Code, FolkmootError, asError, canSucceedLater } from "../errors.ts";
@@ -43,8 +43,6 @@ export interface NoteHost {
   /** The note is closed and has nothing left to send. */
   ended(): void;
 }
-
-const sleep = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
 
 export class Note extends Emitter<NoteEvents> {
   readonly group: string;

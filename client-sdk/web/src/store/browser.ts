@@ -168,6 +168,10 @@ function tablesOf(db: IDBDatabase, lockOf: (tab: string) => string): Tables {
     const [outcome] = await Promise.all([work(transaction.objectStore(name)), done(transaction)]);
     return outcome;
   };
+  const outermostSeq = async (group: string, direction: IDBCursorDirection): Promise<number> => {
+    const cursor = await result(read("entries").openKeyCursor(seqs(group), direction));
+    return (cursor?.primaryKey as [string, number] | undefined)?.[1] ?? 0;
+  };
   return {
     instance: () => write("state", async (table) => {
       const known = await result<string | undefined>(table.get(INSTANCE));
@@ -185,14 +189,8 @@ function tablesOf(db: IDBDatabase, lockOf: (tab: string) => string): Tables {
 
     entries: (group, from, to) => result(read("entries").getAll(seqs(group, from, to))),
     changes: (group, from, to) => result(read("entries").index("target").getAll(seqs(group, from, to))),
-    async firstSeq(group) {
-      const cursor = await result(read("entries").openKeyCursor(seqs(group)));
-      return (cursor?.primaryKey as [string, number] | undefined)?.[1] ?? 0;
-    },
-    async lastSeq(group) {
-      const cursor = await result(read("entries").openKeyCursor(seqs(group), "prev"));
-      return (cursor?.primaryKey as [string, number] | undefined)?.[1] ?? 0;
-    },
+    firstSeq: (group) => outermostSeq(group, "next"),
+    lastSeq: (group) => outermostSeq(group, "prev"),
     newest: (before, count) => new Promise((resolve, reject) => {
       const rows: EntryRow[] = [];
       const request = read("entries").index("time").openCursor(IDBKeyRange.upperBound(before ?? Infinity, true), "prev");

@@ -3,6 +3,7 @@
  * JavaScript waits. With SQLite's default journal, the store then holds no lock between statements: iOS may end an app
  * that sleeps with one.
  */
+import { chunks } from "../collections.ts";
 import { asError } from "../errors.ts";
 import { hex, randomBytes } from "../ids.ts";
 import { SQLITE_ROWS } from "../limits.ts";
@@ -255,8 +256,7 @@ class SqliteTables implements Tables {
   }
 
   async putEntries(rows: readonly EntryRow[]): Promise<void> {
-    for (let at = 0; at < rows.length; at += SQLITE_ROWS) {
-      const part = rows.slice(at, at + SQLITE_ROWS);
+    for (const part of chunks(rows, SQLITE_ROWS)) {
       const values = part.flatMap(({ group, seq, time, target, recalls, bytes }) => [group, seq, time, target ?? null, recalls ? 1 : 0, bytes]);
       await this.#execute(`INSERT OR REPLACE INTO entries VALUES ${part.map(() => "(?, ?, ?, ?, ?, ?)").join()}`, values);
     }

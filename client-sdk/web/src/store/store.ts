@@ -3,6 +3,7 @@
  * works from memory, and `problem` says why.
  */
 import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
+import { concatBytes } from "@noble/hashes/utils.js";
 import { NO_EXTRAS } from "../attachments.ts";
 import { anonymized, blanked, bodyHash, follows, isAnonymous, readEntry, type Entry } from "../entry.ts";
 import { asError } from "../errors.ts";
@@ -46,6 +47,9 @@ export interface Claim {
   readonly isContested?: boolean;
 }
 
+/** The lists that a store keeps whole. `own` is the user's private state of all groups. */
+type ListName = "conversations" | "contacts" | "own";
+
 /** Start of the keys of drafts. The group's id follows. */
 const DRAFT = "draft ";
 /** The same for reactions. */
@@ -68,6 +72,9 @@ function erased(sealed: SealedEntry): SealedEntry {
   const hash = bodyHash(sealed.salt, sealed.body);
   return create(SealedEntrySchema, { header: sealed.header, bodyHash: hash, chain: sealed.chain });
 }
+
+/** The write of a single value that no server has. */
+const valueWrite = (name: string, value: unknown): Write => ({ name, isOnlyCopy: true, run: (db) => db.setValue(name, value) });
 
 /** Start of the names of writes to the outbox. The id of the record follows. */
 const UNSENT = "unsent ";
@@ -217,7 +224,7 @@ export abstract class Store {
   /** @internal */
   async device(): Promise<bigint | undefined> {
     const device = await this.#database.read((db) => db.value<bigint>("device"), undefined);
-    if (device !== undefined) this.#database.holds(this.#deviceWrite(device));
+    if (device !== undefined) this.#database.holds(valueWrite("device", device));
     return device;
   }
   /** @internal Returns the stored id, or else stores this one. Tabs that start together get the same. */
@@ -228,7 +235,7 @@ export abstract class Store {
   }
   /** @internal */
   rememberDevice(device: bigint): Promise<void> {
-    return this.#database.write(this.#deviceWrite(device));
+    return this.#database.write(valueWrite("device", device));
   }
   /** @internal */
   async owner(): Promise<Owner | undefined> {
@@ -244,12 +251,12 @@ export abstract class Store {
   /** @internal */
   async claim(): Promise<Claim> {
     const claim = await this.#database.readDespiteLock((db) => db.value<Claim>("claim"), undefined);
-    if (claim !== undefined) this.#database.holds(this.#claimWrite(claim), true);
+    if (claim !== undefined) this.#database.holds(valueWrite("claim", claim), true);
     return claim ?? {};
   }
   /** @internal Writes also while the store is locked. If that fails, the next client finds the earlier claim. */
   rememberClaim(claim: Claim): Promise<void> {
-    const write = this.#claimWrite(claim);
+    const write = valueWrite("claim", claim);
     this.#database.holds(write, true);
     return this.#database.readDespiteLock(write.run, undefined);
   }
@@ -369,31 +376,16 @@ export abstract class Store {
     }, undefined);
   }
 
-  /** @internal Keeps the list of the user's groups. */
-  keepGroups(groups: string): Promise<void> {
-    return this.#keepText("conversations", groups);
+  /** @internal Keeps the JSON text of one of the user's lists. */
+  keepList(name: ListName, json: string): Promise<void> {
+    return this.#keepText(name, json);
   }
   /** @internal */
-  groups(): Promise<string | undefined> {
-    return this.#text("conversations");
-  }
-
-  /** @internal Keeps the user's contacts. */
-  keepContacts(contacts: string): Promise<void> {
-    return this.#keepText("contacts", contacts);
-  }
-  /** @internal */
-  contacts(): Promise<string | undefined> {
-    return this.#text("contacts");
-  }
-
-  /** @internal Keeps what the user keeps about groups on all devices. */
-  keepOwn(own: string): Promise<void> {
-    return this.#keepText("own", own);
-  }
-  /** @internal */
-  own(): Promise<string | undefined> {
-    return this.#text("own");
+  list(name: ListName): Promise<string | undefined> {
+    return this.#database.read(async (db) => {
+      const kept = await db.value<Uint8Array>(name);
+      return kept && this.#heldText(name, kept);
+    }, undefined);
   }
 
   /** @internal Keeps a draft that the server does not have. Undefined: it has it now. */
@@ -418,7 +410,7 @@ export abstract class Store {
     await this.written;
     return this.#database.read(async (db) => {
       const notes = new Map<string, string>();
-      for (const [key, bytes] of await db.values(NOTE + prefix)) notes.set(key.slice(NOTE.length), new TextDecoder().decode(await this.#unseal(bytes)));
+      for (const [key, bytes] of await db.values(NOTE + prefix)) notes.set(key.slice(NOTE.length), await this.#textOf(bytes));
       return notes;
     }, new Map<string, string>());
   }
@@ -507,7 +499,7 @@ export abstract class Store {
     const query = parseQuery(searchForm(text));
     if (query.isEmpty) return [];
     let found = new Map<string, StoredHit>();
-    const kept = await this.own();
+    const kept = await this.list("own");
     const own = new Map(kept === undefined ? [] : (JSON.parse(kept) as { groups: [string, Kept][] }).groups);
     const isDeleted = (of: string, seq: number): boolean => isHidden(own.get(of) ?? { hidden: [] }, seq);
     return this.#database.read(async (db) => {
@@ -627,24 +619,13 @@ export abstract class Store {
     if (this.#key === undefined) return bytes;
     const iv = randomBytes(IV) as Uint8Array<ArrayBuffer>;
     const sealed = await crypto.subtle.encrypt({ name: "AES-GCM", iv }, this.#key, bytes as BufferSource);
-    const all = new Uint8Array(IV + sealed.byteLength);
-    all.set(iv);
-    all.set(new Uint8Array(sealed), IV);
-    return all;
+    return concatBytes(iv, new Uint8Array(sealed));
   }
 
   async #unseal(bytes: Uint8Array): Promise<Uint8Array> {
     if (this.#key === undefined) return bytes;
     const parts = { name: "AES-GCM", iv: bytes.slice(0, IV) };
     return new Uint8Array(await crypto.subtle.decrypt(parts, this.#key, bytes.slice(IV)));
-  }
-
-  #deviceWrite(device: bigint): Write {
-    return { name: "device", isOnlyCopy: true, run: (db) => db.setValue("device", device) };
-  }
-
-  #claimWrite(claim: Claim): Write {
-    return { name: "claim", isOnlyCopy: true, run: (db) => db.setValue("claim", claim) };
   }
 
   #ownerWrite(owner: Owner): Write {
@@ -675,13 +656,6 @@ export abstract class Store {
 
   #keepText(key: string, text: string | undefined): Promise<void> {
     return this.#database.write(this.#textWrite(key, text));
-  }
-
-  #text(key: string): Promise<string | undefined> {
-    return this.#database.read(async (db) => {
-      const kept = await db.value<Uint8Array>(key);
-      return kept && this.#heldText(key, kept);
-    }, undefined);
   }
 
   /** Decodes a text, and remembers it in case the system deletes the database. */
