@@ -21,7 +21,7 @@ export interface OutboxHost extends Pick<OutboxHooks, "leads" | "serves" | "rand
   readonly threadMarks: ThreadMarks;
   readonly mentionMarks: MentionMarks;
   list(): Conversations | undefined;
-  /** The user has joined a group, in any tab. */
+  /** Called when the user has joined a group, in any tab. */
   joined(group: string): void;
   emit<K extends keyof ClientEvents>(name: K, event: ClientEvents[K]): void;
 }

@@ -43,6 +43,7 @@ function timeOf({ last, activeMs, head }: GroupSummary): bigint {
 const countNamed = (mentions: readonly UnreadMention[]): number => mentions.filter(isNamedInGroup).length;
 const countForAll = (mentions: readonly UnreadMention[]): number => mentions.filter(({ isForAll }) => isForAll).length;
 
+/** Converts a server's summary of a group into the form that the list caches and stores. */
 export function knownOf(summary: GroupSummary): Known {
   const unreadMentions = summary.unreadMentions.map(mentionFromWire);
   const { name, peer, picture, unread, mentions, applicants, head, last, muted, notify, pinned, hidden } = summary;
@@ -97,10 +98,11 @@ export function withNames(known: Known, nameOf: (user: string) => string | undef
   return { ...known, shown: { ...known.shown, others: renamed } };
 }
 
-/** A mark can be beyond the entries that the device has, and then lacks their count. */
+/** The number of messages that the user has read. A cursor beyond the loaded entries lacks that count. */
 export const readCount = ({ shown, count }: Known, cursor: Cursor | undefined): number =>
   cursor === undefined ? 0 : cursor.seq >= (shown.headSeq ?? Infinity) ? count : cursor.count;
 
+/** Builds the row that applications see: the cached row with this device's read position and private state. */
 export function conversationOf(
   known: Known,
   own: Own,

@@ -3,16 +3,16 @@ import { disconnected, type FolkmootError } from "./errors.ts";
 import { FIRST_SESSION_MS } from "./limits.ts";
 import type { ReplyCase, RequestShape, Session } from "./session.ts";
 
-const awaited = new WeakMap<Session, () => Promise<Session>>();
+const standIns = new WeakMap<Session, () => Promise<Session>>();
 
 /**
  * Waits for the real session if `session` is a stand-in. Use it to read more than `request`, such as the session's
  * `stamp`.
  */
-export const whenOpen = (session: Session): Session | Promise<Session> => awaited.get(session)?.() ?? session;
+export const whenOpen = (session: Session): Session | Promise<Session> => standIns.get(session)?.() ?? session;
 
 export class FirstSession {
-  readonly #end = Date.now() + FIRST_SESSION_MS;
+  readonly #deadline = Date.now() + FIRST_SESSION_MS;
   readonly #opened: Promise<Session>;
   #settle!: (result: Session | Promise<never>) => void;
   #isOver = false;
@@ -31,7 +31,7 @@ export class FirstSession {
     const fail = (): never => {
       throw disconnected("not connected now");
     };
-    const left = Math.min(this.#end - Date.now(), FIRST_SESSION_MS);
+    const left = Math.min(this.#deadline - Date.now(), FIRST_SESSION_MS);
     if (this.#isOver || left <= 0) fail();
     const opened = (): Promise<Session> => {
       this.#timer ??= setTimeout(() => this.fail(disconnected("not connected now")), left);
@@ -47,7 +47,7 @@ export class FirstSession {
         return fail();
       },
     } as unknown as Session;
-    awaited.set(session, opened);
+    standIns.set(session, opened);
     return session;
   }
 

@@ -67,6 +67,7 @@ export class Gate implements SessionGate {
     this.engine().then(news, this.#host.report);
   }
 
+  /** Encrypts and sends a request, and decrypts its reply. Returns undefined if it needs neither. */
   request(session: Session, request: Request): Promise<PushBody> | undefined {
     // A read mark has no text, and must be sent before a Goodbye that follows at once.
     if (request.case === "markRead") return session.forward(request);
@@ -84,7 +85,7 @@ export class Gate implements SessionGate {
     const { group } = body.value as { group?: Uint8Array };
     const isOwn = body.case === "ownChanged" && body.value.groups.some((state) => isEncrypted(state.group));
     const isSealed = isOwn || (group !== undefined && isEncrypted(group));
-    if (isSealed || ["keysChanged", "gap", "bump"].includes(body.case)) this.tell((engine) => engine.heard(body));
+    if (isSealed || ["keysChanged", "gap", "bump"].includes(body.case)) this.tell((engine) => engine.onPush(body));
     if (isSealed) this.#openInOrder(group === undefined ? "" : groupIdText(group), body, deliver);
     else deliver();
   }

@@ -34,14 +34,14 @@ export abstract class GroupLive extends GroupRequests {
   #viewers: number | undefined;
   #counts: CountSender | undefined;
   #view: View | undefined;
-  #texts: Promise<GrowingTexts> | undefined;
+  #growingTexts: Promise<GrowingTexts> | undefined;
   /** Pieces of streamed messages up to this seq may have been missed. */
-  #missedTo = 0;
+  #missedUpToSeq = 0;
   /**
-   * Number of consecutive refusals to watch the group. It sets the backoff of `#retry`, the timer of the next attempt.
+   * Number of consecutive refusals to watch the group. It sets the backoff of `#retryTimer`, the timer of the next attempt.
    */
   #refusals = 0;
-  #retry: ReturnType<typeof setTimeout> | undefined;
+  #retryTimer: ReturnType<typeof setTimeout> | undefined;
 
   constructor(bytes: Uint8Array, options: LiveOptions) {
     super(bytes, options);
@@ -126,7 +126,7 @@ export abstract class GroupLive extends GroupRequests {
    */
   protected setActive(session?: Session, answer?: Activated): void {
     this.#session = session;
-    clearTimeout(this.#retry);
+    clearTimeout(this.#retryTimer);
     if (answer === undefined) return;
     this.#refusals = 0;
     const before = this.watching;
@@ -143,7 +143,7 @@ export abstract class GroupLive extends GroupRequests {
     this.setActive();
     if (this.#wanted.watch && why.code === Code.NotFound) {
       const longest = Math.min(WATCH_AGAIN_MAX_MS, WATCH_AGAIN_MS * 2 ** this.#refusals++);
-      this.#retry = setTimeout(activate, (longest * (1 + this.#random())) / 2);
+      this.#retryTimer = setTimeout(activate, (longest * (1 + this.#random())) / 2);
     }
     if (this.#viewers === undefined) return;
     this.#viewers = undefined;
@@ -152,16 +152,16 @@ export abstract class GroupLive extends GroupRequests {
 
   /** @internal */
   protected missedPieces(head: number): void {
-    this.#missedTo = head;
+    this.#missedUpToSeq = head;
     this.#withTexts((texts) => texts.missed(head));
   }
 
   /** @internal Shows the pieces of streamed messages in this view as they arrive. */
   protected growIn(view: View): void {
     this.#view = view;
-    const look = (): void => this.#withTexts((texts) => texts.look());
-    view.on("change", ([change]) => change?.kind === "streamed" || look());
-    look();
+    const refresh = (): void => this.#withTexts((texts) => texts.refresh());
+    view.on("change", ([change]) => change?.kind === "streamed" || refresh());
+    refresh();
   }
 
   /** @internal */
@@ -175,21 +175,21 @@ export abstract class GroupLive extends GroupRequests {
       this.emit("viewers", this.#viewers);
     }
     for (const piece of pieces) {
-      if (this.#texts === undefined) this.#missedTo = Math.max(this.#missedTo, Number(piece.seq));
+      if (this.#growingTexts === undefined) this.#missedUpToSeq = Math.max(this.#missedUpToSeq, Number(piece.seq));
       this.#withTexts((texts) => texts.take(piece));
     }
   }
 
   #withTexts(use: (texts: GrowingTexts) => void): void {
     const view = this.#view;
-    if (this.#texts === undefined && view?.messages.some(({ streaming }) => streaming === "writing")) {
-      this.#texts = import("./live/growing_texts.ts").then(
-        ({ GrowingTexts }) => new GrowingTexts(this.#bytes, view, () => this.#session, this.#missedTo),
+    if (this.#growingTexts === undefined && view?.messages.some(({ streaming }) => streaming === "writing")) {
+      this.#growingTexts = import("./live/growing_texts.ts").then(
+        ({ GrowingTexts }) => new GrowingTexts(this.#bytes, view, () => this.#session, this.#missedUpToSeq),
       );
     }
     // If the module cannot be loaded now, the next change tries again.
-    this.#texts?.then(use, () => {
-      this.#texts = undefined;
+    this.#growingTexts?.then(use, () => {
+      this.#growingTexts = undefined;
     });
   }
 }

@@ -43,6 +43,7 @@ export class GroupOutbox {
     return this.#messages;
   }
 
+  /** The furthest read mark of this group that is waiting in the outbox. */
   get mark(): ReturnType<Outbox["markOf"]> {
     return this.#outbox.markOf(this.#id);
   }
@@ -83,6 +84,7 @@ export class GroupOutbox {
     return item.record?.group === this.#id && (this.#outbox[action](item) as ReturnType<Outbox[K]>);
   }
 
+  /** Ends the pause before the group's read mark. With `isAtOnce`, the mark is sent during this call. */
   hurry(isAtOnce: boolean): void {
     this.#outbox.hurry(this.#id, isAtOnce);
   }

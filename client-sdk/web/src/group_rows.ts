@@ -48,7 +48,7 @@ export class GroupRows {
     this.#wasLarge = false;
     const before = new Map([...roster.members].filter(([, { role }]) => !hasAllEntries || role >= Role.ADMIN));
     if (info === undefined) await this.info().catch(() => {});
-    else this.#take(info);
+    else this.#applyInfo(info);
     if (roster.count === undefined || isWatching) return;
     const isSmall = roster.count <= SMALL_GROUP;
     this.#wasLarge = !isSmall;
@@ -74,7 +74,7 @@ export class GroupRows {
 
   async info(): Promise<GroupInfo> {
     const info = await this.#hooks.session().request({ case: "getGroup", value: { group: this.#group } }, "group");
-    this.#take(info);
+    this.#applyInfo(info);
     return info;
   }
 
@@ -91,7 +91,7 @@ export class GroupRows {
     if (moved) this.#hooks.cursorsChanged();
   }
 
-  #take(info: GroupInfo): void {
+  #applyInfo(info: GroupInfo): void {
     this.#roster.group(info.value);
     this.#hooks.info(info);
     this.#hooks.membersChanged();

@@ -27,7 +27,7 @@ export class HistoryWindow extends Emitter<HistoryWindowEvents> {
   readonly #group: Group;
   readonly #view = new View();
   readonly #expiring: ExpiringGroup;
-  readonly #ends: readonly (() => void)[];
+  readonly #unsubscribes: readonly (() => void)[];
   #first: number;
   #last: number;
   #isClosed = false;
@@ -35,7 +35,7 @@ export class HistoryWindow extends Emitter<HistoryWindowEvents> {
   /** The first seq of each page whose reactions and replies must be fetched again. */
   readonly #outdated = new Set<number>();
   #timer: ReturnType<typeof setTimeout> | undefined;
-  #joined: { own: readonly Message[]; live: readonly Message[]; all: readonly Message[] } | undefined;
+  #mergedCache: { own: readonly Message[]; live: readonly Message[]; all: readonly Message[] } | undefined;
 
   /** Opens a window around `seq`, which lies before `group.entries`. Rejects with a FolkmootError. */
   static async open(client: Folkmoot, group: Group, seq: number): Promise<HistoryWindow> {
@@ -62,14 +62,14 @@ export class HistoryWindow extends Emitter<HistoryWindowEvents> {
       entries: () => this.#view.messages.map(({ entry }) => entry),
       drop: (seqs) => this.#view.drop(seqs),
     };
-    this.#ends = [
+    this.#unsubscribes = [
       group.view.link(this.#view),
       this.#view.on("change", () => this.emit("change", undefined)),
-      group.on("entries", (entries) => this.#follow(entries)),
+      group.on("entries", (entries) => this.#applyChanges(entries)),
       group.on("reset", () => this.close()), // the client has missed changes
       // Refresh all pages, because pushes that were missed while offline are not sent again.
       client.on("welcome", () => {
-        for (let seq = this.#first; seq <= this.#last; seq++) this.#outdate(seq);
+        for (let seq = this.#first; seq <= this.#last; seq++) this.#scheduleRefresh(seq);
       }),
     ];
   }
@@ -85,16 +85,16 @@ export class HistoryWindow extends Emitter<HistoryWindowEvents> {
   }
   /** Whether entries are missing between the window and `group.entries`. */
   get hasNewer(): boolean {
-    return this.#last + 1 < this.#liveFrom;
+    return this.#last + 1 < this.#timelineStart;
   }
   /** The window's messages, oldest first. If `hasNewer` is false, the messages of `group.view` follow them. */
   get messages(): readonly Message[] {
     const [own, live] = [this.#view.messages, this.#group.view.messages];
     if (this.hasNewer) return own;
-    if (this.#joined?.own !== own || this.#joined.live !== live) {
-      this.#joined = { own, live, all: [...own.filter(({ seq }) => seq < this.#liveFrom), ...live] };
+    if (this.#mergedCache?.own !== own || this.#mergedCache.live !== live) {
+      this.#mergedCache = { own, live, all: [...own.filter(({ seq }) => seq < this.#timelineStart), ...live] };
     }
-    return this.#joined.all;
+    return this.#mergedCache.all;
   }
 
   /** Adds up to 100 older entries at the start of the window. Rejects with a FolkmootError. */
@@ -104,18 +104,18 @@ export class HistoryWindow extends Emitter<HistoryWindowEvents> {
 
   /** Adds up to 100 newer entries at the end of the window. Rejects with a FolkmootError. */
   loadNewer(): Promise<void> {
-    return this.#load(() => [this.#last + 1, Math.min(this.#last + MESSAGES_AT_ONCE, this.#liveFrom - 1)]);
+    return this.#load(() => [this.#last + 1, Math.min(this.#last + MESSAGES_AT_ONCE, this.#timelineStart - 1)]);
   }
 
   close(): void {
     this.#isClosed = true;
-    for (const end of this.#ends) end();
+    for (const end of this.#unsubscribes) end();
     clearTimeout(this.#timer);
     this.#view.restart();
     this.#expire(); // this ends its timer
   }
 
-  get #liveFrom(): number {
+  get #timelineStart(): number {
     return this.#group.entries[0]?.seq ?? this.#group.head.seq + 1;
   }
 
@@ -138,7 +138,7 @@ export class HistoryWindow extends Emitter<HistoryWindowEvents> {
     else this.#view.append(entries, 0);
     respond();
     // The answers may be older than the entries that have arrived meanwhile.
-    this.#follow(this.#group.entries.filter(({ seq }) => seq > tip));
+    this.#applyChanges(this.#group.entries.filter(({ seq }) => seq > tip));
     this.emit("change", undefined);
   }
 
@@ -166,17 +166,17 @@ export class HistoryWindow extends Emitter<HistoryWindowEvents> {
     return () => this.#view.respond(answer, asked);
   }
 
-  #has(seq: number): boolean {
+  #covers(seq: number): boolean {
     return seq >= this.#first && seq <= this.#last;
   }
 
   /** Applies new entries of the log that affect messages in the window. */
-  #follow(entries: readonly Entry[]): void {
-    const changes = entries.filter((entry) => isChange(entry) && this.#has(Number(entry.header.target)));
+  #applyChanges(entries: readonly Entry[]): void {
+    const changes = entries.filter((entry) => isChange(entry) && this.#covers(Number(entry.header.target)));
     if (changes.length > 0) this.#view.append(changes, 0);
     for (const { kind, header } of entries) {
       const root = kind === "recall" ? this.#group.view.get(Number(header.target))?.thread : Number(header.thread);
-      if (root !== undefined && this.#has(root)) this.#outdate(root);
+      if (root !== undefined && this.#covers(root)) this.#scheduleRefresh(root);
     }
     this.#expire();
   }
@@ -186,7 +186,7 @@ export class HistoryWindow extends Emitter<HistoryWindowEvents> {
     expireGroup(this.#expiring, start - 1, keepFor);
   }
 
-  #outdate(seq: number): void {
+  #scheduleRefresh(seq: number): void {
     if (this.#isClosed) return;
     this.#outdated.add(seq - ((seq - 1) % MESSAGES_AT_ONCE));
     this.#timer ??= setTimeout(() => void this.#refresh(), LIST_PAUSE_MS);
@@ -205,6 +205,6 @@ export class HistoryWindow extends Emitter<HistoryWindowEvents> {
       }
     }
     this.#timer = undefined;
-    for (const from of [...failed, ...this.#outdated]) this.#outdate(from);
+    for (const from of [...failed, ...this.#outdated]) this.#scheduleRefresh(from);
   }
 }

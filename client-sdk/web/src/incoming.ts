@@ -9,7 +9,7 @@ import { advance } from "./incoming/rules.ts";
 import type { IncomingGap, IncomingMessage, IncomingOptions, IncomingStart } from "./incoming/types.ts";
 import { INCOMING_CONCURRENCY_MAX } from "./limits.ts";
 
-function warn({ group, reason }: IncomingGap): void {
+function warnOfGap({ group, reason }: IncomingGap): void {
   const what = reason === "expired" ? "has deleted old entries" : "was restored from a backup";
   console.warn(`Folkmoot: the group ${group} ${what}, so incoming() may have missed messages`);
 }
@@ -50,7 +50,7 @@ interface Offer {
 /** Reads the group `only`, or all groups of the user. */
 export async function* readIncoming(
   host: IncomingHost,
-  { start = "joined", onGap = warn, signal, concurrency = 1 }: IncomingOptions,
+  { start = "joined", onGap = warnOfGap, signal, concurrency = 1 }: IncomingOptions,
   only: string | undefined,
 ): AsyncGenerator<IncomingMessage, void> {
   checkStream(host, start, only);

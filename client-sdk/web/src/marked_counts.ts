@@ -22,7 +22,7 @@ export class MarkedCounts {
   readonly #session: () => Session | undefined;
   readonly #changed: () => void;
   readonly #marks = new Map<string, { readonly seq: number; uncounted?: Uncounted }>();
-  #asking = 0;
+  #requestsInFlight = 0;
 
   constructor(session: () => Session | undefined, changed: () => void) {
     this.#session = session;
@@ -38,15 +38,15 @@ export class MarkedCounts {
     if (known?.seq === seq) return known?.uncounted;
     this.#marks.delete(group);
     const session = this.#session();
-    if (seq !== undefined && session !== undefined && this.#asking < PARALLEL_GROUPS)
-      void this.#ask(session, group, seq);
+    if (seq !== undefined && session !== undefined && this.#requestsInFlight < PARALLEL_GROUPS)
+      void this.#fetchUncounted(session, group, seq);
     return undefined;
   }
 
-  async #ask(session: Session, group: string, seq: number): Promise<void> {
+  async #fetchUncounted(session: Session, group: string, seq: number): Promise<void> {
     const mark: { seq: number; uncounted?: Uncounted } = { seq };
     this.#marks.set(group, mark);
-    this.#asking++;
+    this.#requestsInFlight++;
     try {
       const seqs = Array.from({ length: MESSAGES_AT_ONCE }, (_, at) => seq + at);
       const messages = await readMessages(session, groupIdBytes(group), seqs);
@@ -64,7 +64,7 @@ export class MarkedCounts {
       if (asError(error).temporary || !session.alive) this.#marks.delete(group);
       return;
     } finally {
-      this.#asking--;
+      this.#requestsInFlight--;
     }
     this.#changed();
   }

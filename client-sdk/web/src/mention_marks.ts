@@ -17,7 +17,7 @@ export interface UnreadMention {
   readonly entry: number;
   /** For a reply that counts only in its thread: the seq of the thread's first message. */
   readonly thread?: number;
-  /** A mention of all members, and not by name. */
+  /** Whether it mentions all members, rather than this user by name. */
   readonly isForAll: boolean;
 }
 
@@ -42,7 +42,7 @@ export function mentionsBy(entry: Entry, me: string): UnreadMention[] {
 
 /** Remembers which mentions the marks of all tabs have ended, because the answers of a server can be older. */
 export class MentionMarks {
-  /** For a group, a thread or a message: the mentions that were made up to this seq are read. */
+  /** For a group, a thread or a message, the seq up to which its mentions are read. */
   readonly #read = new Map<string, number>();
 
   /** Takes a new record of the outbox. */

@@ -88,7 +88,7 @@ function mentionsOf(known: Known, { me, isBlocked }: OpenLog, readTo: number, ne
   return listed;
 }
 
-function beginningOf(text: string): string {
+function truncateLine(text: string): string {
   const bytes = new TextEncoder().encode(text);
   let end = LAST_LINE_BYTES;
   if (bytes.length <= end) return text;
@@ -97,7 +97,7 @@ function beginningOf(text: string): string {
 }
 
 /** Returns the row's last line after applying the edits and recalls among `entries`. */
-function changed(line: LastLine, entries: readonly Entry[]): LastLine {
+function withChanges(line: LastLine, entries: readonly Entry[]): LastLine {
   let { text, nick, recalled } = line;
   for (const entry of entries) {
     if (entry.header.anonymizes.includes(BigInt(line.seq))) nick = "";
@@ -106,7 +106,7 @@ function changed(line: LastLine, entries: readonly Entry[]): LastLine {
     if (entry.header.forgets) nick = "";
     recalled ||= entry.kind === "recall";
   }
-  return { ...line, nick, recalled, text: recalled ? "" : beginningOf(text) };
+  return { ...line, nick, recalled, text: recalled ? "" : truncateLine(text) };
 }
 
 /** Computes the row's last line. Returns undefined if the last message is gone, and the one before it is not loaded. */
@@ -122,11 +122,11 @@ function lineOf(known: Known, log: OpenLog, news: readonly Entry[], kept: Kept, 
   // a timer. Keep it too if migrated messages follow it, because the server has compared their times.
   const isOutdated = last && found && found.seq >= last.seq && found.header.saidMs === 0n;
   if (last && !isOutdated && !isHidden(kept, last.seq) && (expires || Infinity) > now) {
-    return { last: changed(last, news), time, expires };
+    return { last: withChanges(last, news), time, expires };
   }
   if (found !== undefined) {
     const { seq, sender, nick, hlc, text, erased } = found;
-    const line = changed({ seq, sender, nick, time: found.time, text, recalled: erased }, log.entries);
+    const line = withChanges({ seq, sender, nick, time: found.time, text, recalled: erased }, log.entries);
     return {
       last: line,
       time: hlcText(found.header.saidMs << 16n || hlc & ~0xffffn),
@@ -138,7 +138,7 @@ function lineOf(known: Known, log: OpenLog, news: readonly Entry[], kept: Kept, 
 }
 
 /** Returns the fields of the row that do not come from the log. */
-const pushedOf = ({ value, profile, threads, isAdmin }: OpenLog): Partial<Known["shown"]> => ({
+const pushedFieldsOf = ({ value, profile, threads, isAdmin }: OpenLog): Partial<Known["shown"]> => ({
   ...(profile?.name && { name: profile.name }),
   ...(threads && { threads: countUnreadThreads(threads) }),
   ...(value && {
@@ -154,7 +154,7 @@ export function advanced(known: Known, log: OpenLog, kept: Kept, now: number): K
   const { headSeq } = known.shown;
   if (known.readTo === undefined || headSeq === undefined) return undefined;
   if (known.shown.others?.length) return undefined; // the row is from the time when the group was small
-  const shown = { ...known.shown, ...pushedOf(log) };
+  const shown = { ...known.shown, ...pushedFieldsOf(log) };
   if (log.tip < headSeq) return { ...known, shown }; // the timeline is catching up
   const news = log.entries.filter(({ seq }) => seq > headSeq);
   // A new `keepFor` needs the server, because the operator's limits decide when messages expire. So does a new role,

@@ -76,14 +76,14 @@ export class GroupOpening {
    */
   async settings(): Promise<GroupSettings | undefined> {
     const isEarly = this.#settings.known === undefined || this.activation !== undefined;
-    return isEarly && (await this.#has("settings")) ? this.#settings.use() : undefined;
+    return isEarly && (await this.#isFresh("settings")) ? this.#settings.use() : undefined;
   }
 
   /**
    * True if the `Opening` shows that the user has neither mentions nor threads in the group. If false, ask a server.
    */
   async hasEmptyInbox(): Promise<boolean> {
-    return (await this.#has("inbox")) && this.#threads.hasEmptyInbox;
+    return (await this.#isFresh("inbox")) && this.#threads.hasEmptyInbox;
   }
 
   /**
@@ -91,10 +91,10 @@ export class GroupOpening {
    * the push about what other devices schedule can be lost.
    */
   async hasNothingScheduled(): Promise<boolean> {
-    return (await this.#has("nothingScheduled")) && this.#parts.delete("nothingScheduled");
+    return (await this.#isFresh("nothingScheduled")) && this.#parts.delete("nothingScheduled");
   }
 
-  async #has(part: Part): Promise<boolean> {
+  async #isFresh(part: Part): Promise<boolean> {
     await undefined; // listeners learn of a new session before the groups do
     await this.activation;
     return this.#parts.has(part) && Math.abs(Date.now() - this.#arrivedAt) < OPENING_FRESH_MS;

@@ -42,7 +42,7 @@ export interface Item {
   isStored?: boolean;
   /** Whether the store had the item when this client started. */
   isLeftOver?: boolean;
-  /** These three as in `Outgoing`. */
+  /** `isHeldUp`, `isKept` and `uploads` are described in `Outgoing`. */
   isHeldUp: boolean;
   isKept: boolean | undefined;
   uploads?: readonly Upload[] | undefined;
@@ -85,11 +85,11 @@ export interface ItemsHooks {
   serves(group: string): boolean;
   /** Called when an item enters the outbox, where it waits until its `done` settles. */
   added(item: Item): void;
-  /** An item is new, has another state, or is gone. */
+  /** Called when an item is new, has another state, or has left the outbox. */
   changed(item: Item): void;
 }
 
-function outcome(): Pick<Item, "done" | "resolve" | "reject"> {
+function newResult(): Pick<Item, "done" | "resolve" | "reject"> {
   let resolve!: Item["resolve"];
   let reject!: Item["reject"];
   const done = new Promise<number>((yes, no) => ([resolve, reject] = [yes, no]));
@@ -119,7 +119,7 @@ export abstract class OutboxItems {
    */
   readonly #ended = new Set<string>();
   /** The results that wait for the answer to an earlier message, by group and in the order of writing. */
-  readonly #held = new Map<string, { readonly record: Waiting; settle(): void }[]>();
+  readonly #heldResults = new Map<string, { readonly record: Waiting; settle(): void }[]>();
   #channel: BroadcastChannel | undefined;
   #nextKey = 1;
   #lastOrder = 0;
@@ -134,7 +134,7 @@ export abstract class OutboxItems {
     const name = this.store?.channel;
     if (name === undefined || this.#channel || this.isClosed || !("BroadcastChannel" in globalThis)) return;
     this.#channel = new BroadcastChannel(`${name} outbox`);
-    this.#channel.onmessage = ({ data }: MessageEvent<string>) => this.#hear(decode(data));
+    this.#channel.onmessage = ({ data }: MessageEvent<string>) => this.#onNote(decode(data));
   }
 
   /** Sends those items of a group that are ready to be sent. */
@@ -241,7 +241,7 @@ export abstract class OutboxItems {
       isHeldUp: false,
       unrefusedAttempts: 0,
       isKept: isOwn && record.files !== undefined ? undefined : true,
-      ...outcome(),
+      ...newResult(),
     };
     const content = record.kind === "message" && { ...record, data: dataFromWire(record.data ?? ""), error: undefined };
     return Object.assign({}, content, item, { delayedBy: undefined });
@@ -287,7 +287,7 @@ export abstract class OutboxItems {
     const record = { ...item.record, ...change, version: item.record.version + 1 } as Waiting;
     // Start the write before calling listeners: they may end the item, and its deletion must follow this write.
     const written = this.store?.keepUnsent(record);
-    this.#show(item, record);
+    this.#applyRecord(item, record);
     if (written === undefined) return;
     await written;
     item.isStored = this.store?.problem === undefined;
@@ -296,7 +296,7 @@ export abstract class OutboxItems {
     this.tell({ record, isStored: item.isStored, isChecked });
   }
 
-  /** Takes an item out of the outbox of all tabs. */
+  /** Takes an item out of the outbox of all tabs. `isHeard` means that the other tabs already know. */
   protected end(item: Item, result: number | FolkmootError, isHeard = false): void {
     const { record } = item;
     if (this.waiting.get(record.id) !== item) return;
@@ -327,20 +327,20 @@ export abstract class OutboxItems {
     const isCancelled = typeof result !== "number" && result.code === LocalCode.Closed;
     if (record.kind !== "message" || record.clientMsgId === undefined || isCancelled) settle();
     else {
-      const held = [...(this.#held.get(record.group) ?? []), { record, settle }];
+      const held = [...(this.#heldResults.get(record.group) ?? []), { record, settle }];
       held.sort((one, other) => inOrder(one.record, other.record));
-      this.#held.set(record.group, held);
+      this.#heldResults.set(record.group, held);
     }
-    this.#release(record.group);
+    this.#releaseResults(record.group);
   }
 
   /** Settles the held results that no unanswered message precedes. */
-  #release(group: string): void {
-    const held = this.#held.get(group);
+  #releaseResults(group: string): void {
+    const held = this.#heldResults.get(group);
     if (held === undefined) return;
     const first = this.of(group).find(isUnanswered)?.record;
     while (held[0] !== undefined && (first === undefined || inOrder(held[0].record, first) < 0)) held.shift()?.settle();
-    if (held.length === 0) this.#held.delete(group);
+    if (held.length === 0) this.#heldResults.delete(group);
   }
 
   /**
@@ -351,7 +351,7 @@ export abstract class OutboxItems {
     const { store } = this;
     if (store === undefined) return;
     const missing = new Set((only ? [only] : [...this.waiting.values()]).filter(({ isStored }) => isStored));
-    for (const record of await store.unsent(only?.record.id)) missing.delete(this.#take(record, true) as Item);
+    for (const record of await store.unsent(only?.record.id)) missing.delete(this.#adopt(record, true) as Item);
     if (store.problem !== undefined || this.closed !== undefined) return;
     for (const item of missing)
       this.end(
@@ -361,14 +361,15 @@ export abstract class OutboxItems {
       );
   }
 
+  /** Broadcasts a note to the other tabs. */
   protected tell(note: Note): void {
     this.#channel?.postMessage(encode(note));
   }
 
-  #hear(note: Note): void {
+  #onNote(note: Note): void {
     if (this.closed !== undefined) return;
     const { record, result, isStored = false, isChecked = false } = note;
-    const item = this.#take(record, isStored);
+    const item = this.#adopt(record, isStored);
     if (item !== undefined && result !== undefined)
       this.end(item, typeof result === "number" ? result : errorOf(result), true);
     else if (item !== undefined) {
@@ -380,7 +381,7 @@ export abstract class OutboxItems {
   }
 
   /** Adopts a record from the store or another tab, unless this tab has a newer version or knows that it has ended. */
-  #take(record: Waiting, isStored: boolean): Item | undefined {
+  #adopt(record: Waiting, isStored: boolean): Item | undefined {
     if (this.closed !== undefined || this.#ended.has(recordKey(record))) return undefined;
     const known = this.waiting.get(record.id);
     if (known === undefined && !this.#hooks.serves(record.group)) return undefined;
@@ -389,12 +390,12 @@ export abstract class OutboxItems {
     if (known !== undefined && record.version <= known.record.version) return item;
     this.store?.holdUnsent(record);
     if (known === undefined) this.insert(item);
-    if (this.waiting.has(record.id)) this.#show(item, record);
+    if (this.waiting.has(record.id)) this.#applyRecord(item, record);
     return item;
   }
 
   /** Gives an item the state of its record. */
-  #show(item: Item, record: Waiting): void {
+  #applyRecord(item: Item, record: Waiting): void {
     const { clientMsgId, delayedBy, error, isAccepted, order, group } = record;
     const asksAgain = record !== item.record && item.record.isAccepted && item.state === "sending";
     const hasMoved = order !== item.record.order;
@@ -409,10 +410,10 @@ export abstract class OutboxItems {
     }
     if (hasMoved) this.#groups.get(group)?.sort((one, other) => inOrder(one.record, other.record));
     if (error === undefined) {
-      if (item.state === "failed") Object.assign(item, outcome(), { became: undefined });
+      if (item.state === "failed") Object.assign(item, newResult(), { became: undefined });
       Object.assign(item, { state: isAccepted && !asksAgain ? "accepted" : "sending", error: undefined });
     } else if (item.state !== "failed") this.fail(item, errorOf(error));
-    this.#release(group);
+    this.#releaseResults(group);
     this.changed(item);
   }
 

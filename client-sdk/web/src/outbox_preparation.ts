@@ -47,7 +47,7 @@ export class Preparation {
   /** Begins, continues or ends the work for an item, as its state demands. */
   follow(item: Item): void {
     const job = this.#jobs.get(item);
-    if (!this.#isWanted(item)) {
+    if (!this.#needsPreparation(item)) {
       if (job !== undefined) this.#stop(item);
     } else if (job === undefined) this.#claim(item);
     else if (job.state === "idle" && item.state === "sending" && !this.#isClosed) void this.#run(item, job);
@@ -65,7 +65,7 @@ export class Preparation {
     for (const item of [...this.#jobs.keys()]) this.#stop(item);
   }
 
-  #isWanted(item: Item): boolean {
+  #needsPreparation(item: Item): boolean {
     return this.#host.waiting.get(item.record.id) === item && isUnprepared(item.record);
   }
 
@@ -81,7 +81,7 @@ export class Preparation {
   #claim(item: Item): void {
     const { store } = this.#host;
     const { id, unfinished } = item.record;
-    if (item.sources !== undefined && item.kept === undefined) item.kept = this.#keep(item, item.sources);
+    if (item.sources !== undefined && item.kept === undefined) item.kept = this.#storeFiles(item, item.sources);
     const locks = store?.channel === undefined ? undefined : globalThis.navigator?.locks;
     // Without locks, nobody learns that a tab has closed, so its items wait for the next visit.
     const mayTakeOver = (locks !== undefined || item.isLeftOver) && (unfinished === undefined || this.finisher);
@@ -101,7 +101,7 @@ export class Preparation {
   }
 
   /** Stores the files of a new message, and after them the previews of its videos. */
-  async #keep(item: Item, sources: readonly Promise<Upload>[]): Promise<void> {
+  async #storeFiles(item: Item, sources: readonly Promise<Upload>[]): Promise<void> {
     const { store, waiting } = this.#host;
     const all = [...waiting.values()].filter((one) => one.isKept !== false).flatMap(({ record }) => record.files ?? []);
     const fits = all.reduce((sum, { size }) => sum + size, 0) <= KEPT_FILES_BYTES;
@@ -153,7 +153,7 @@ export class Preparation {
   async #upload(item: Item, isCurrent: () => boolean): Promise<void> {
     const { group, files = [] } = item.record;
     const known = item.uploads ?? (await Promise.all(item.sources ?? []));
-    const stored = known.length > 0 ? [] : await this.#read(item);
+    const stored = known.length > 0 ? [] : await this.#readFiles(item);
     if (!isCurrent()) return;
     const uploads = files.map(({ name, type, about, begun }, at) => {
       const before = known[at];
@@ -178,7 +178,7 @@ export class Preparation {
   }
 
   /** Throws `file_lost` unless the store has all files of the item. */
-  async #read({ record: { id, files = [] } }: Item): Promise<(Blob | undefined)[]> {
+  async #readFiles({ record: { id, files = [] } }: Item): Promise<(Blob | undefined)[]> {
     const { store } = this.#host;
     const stored = store === undefined ? [] : await readFiles(store, id, 2 * files.length);
     const lost = files.find((_, at) => stored[at] === undefined);

@@ -9,7 +9,7 @@ import type { Upload, UploadOptions } from "./upload.ts";
 export const HANDED_OVER = "handed over ";
 /** The prefix of the id of every record that is not a message. */
 export const CHANGE = "change ";
-/** The result of a join with a link if the admins have to decide. */
+/** The result of a join with a link, in place of a seq, if the admins have yet to approve it. */
 export const ASKED = -1;
 
 /** `accepted`: stored in this region; the group's home is unreachable, so the message is not in the log yet. */
@@ -140,6 +140,7 @@ export interface Anchor {
 
 export type ErrorFields = Pick<FolkmootError, "code" | "name" | "message" | "temporary" | "reason">;
 
+/** The fields that the outbox adds to an `Action` to send it. */
 export interface Progress {
   readonly id: string;
   readonly group: string;
@@ -162,11 +163,12 @@ export interface Progress {
   readonly error?: ErrorFields | undefined;
 }
 
+/** A record of the outbox: what the user has done, and how far its sending has come. */
 export type Waiting = Action & Progress;
 
 export const isUnprepared = ({ files, unfinished }: Preparations): boolean => (files ?? unfinished) !== undefined;
 
-/** Stands for `files` among the attachments of a record. It cannot be encoded, so no tab sends the message without them. */
+/** A placeholder attachment for `files`. It cannot be encoded, so no tab sends the message without its files. */
 export const NOT_UPLOADED = { object: "not uploaded", type: "", name: "", size: 0 } as Attachment;
 
 export function withFiles(

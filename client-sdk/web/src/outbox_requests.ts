@@ -12,6 +12,7 @@ import { type Anchor, ASKED, type Waiting } from "./outbox_records.ts";
 import { sendOf } from "./posts.ts";
 import type { RequestShape, Session } from "./session.ts";
 
+/** Sends a record once. `follows` is the client message id of the message before it in its round. */
 export async function transmit(session: Session, record: Waiting, follows?: Uint8Array): Promise<Answer> {
   const { clientMsgId } = record;
   const group = groupIdBytes(record.group);

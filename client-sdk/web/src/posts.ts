@@ -94,7 +94,7 @@ export async function forwardedCopies<Target extends { readonly id: string }>(
   );
 }
 
-/** The request for a red packet would drop other content, so that is an error. */
+/** Throws a TypeError if a red packet is malformed, or comes with other content, which its request would drop. */
 function checkPacket(text: string, { attach = [], files = [], poll, packet, thread }: Omit<QueuedPost, "text">): void {
   if (packet === undefined) return;
   if (text !== "" || attach.length + files.length > 0 || poll !== undefined || thread !== undefined) {

@@ -19,7 +19,7 @@ export interface PositionHooks {
   /** The group's row in the list of conversations, if the client has one. */
   row(): Conversation | undefined;
   moved(): void;
-  /** A server has accepted a position. `hasCount`: the client has its entry, and so knows how many messages are read. */
+  /** Called when a server has accepted a position. `hasCount` is true if the client knows how many messages that covers. */
   accepted(hasCount: boolean): void;
   /**
    * Called when a server has refused a position. The client may then lack the cursor that the server reported earlier.
@@ -91,7 +91,8 @@ export class ReadPosition {
    */
   showWaiting(): void {
     const [mark, me, before] = [this.#outbox.mark, this.#hooks.me(), this.cursor];
-    if (mark === undefined || me === undefined || !this.#move(Math.min(mark.record.seq, this.#timeline.tip))) return;
+    if (mark === undefined || me === undefined || !this.#moveCursor(Math.min(mark.record.seq, this.#timeline.tip)))
+      return;
     const moved = this.cursor;
     mark.done.catch((error: FolkmootError) => {
       // A closed client leaves the mark to the next one.
@@ -127,7 +128,7 @@ export class ReadPosition {
     const isAway = this.#hooks.isAway(); // a hidden page may not outlive the pause
     if (!canWait || isAway) this.#outbox.hurry(canWait);
     const accepted = (): void => {
-      this.#move(seq);
+      this.#moveCursor(seq);
       this.#hooks.accepted(this.#entryAt(seq)?.seq === seq);
     };
     await mark.done.then(accepted, unlessOtherHistory);
@@ -137,7 +138,7 @@ export class ReadPosition {
     return this.#timeline.entries.findLast((one) => one.seq <= seq);
   }
 
-  #move(seq: number): boolean {
+  #moveCursor(seq: number): boolean {
     if (this.#hooks.mayWatch()) return false;
     const [me, entry] = [this.#hooks.me(), this.#entryAt(seq)];
     if (!me || !entry || !this.#roster.cursor(me, { seq, count: entry.count, atAll: entry.atAll })) return false;

@@ -30,9 +30,9 @@ export class SenderRecall {
   /** The next page ends before this seq. 0 means the newest page, and 1 that no page is left. */
   #before = 0;
   /** The messages of the last page that are still to be recalled. */
-  #found: number[] = [];
+  #toRecall: number[] = [];
   /** The seqs of messages that are already recalled, each kept until the reading reaches that message. */
-  readonly #gone = new Set<number>();
+  readonly #alreadyRecalled = new Set<number>();
 
   /**
    * Only messages from the time `since` on, in milliseconds since 1970, are recalled. Messages that this user cannot
@@ -52,11 +52,11 @@ export class SenderRecall {
    */
   async run(signal?: Signal): Promise<boolean> {
     let [pages, recalls, failures] = [0, 0, 0];
-    while (this.#found.length > 0 || this.#before !== 1) {
-      const seq = this.#found.at(-1);
+    while (this.#toRecall.length > 0 || this.#before !== 1) {
+      const seq = this.#toRecall.at(-1);
       if (signal?.aborted || (seq === undefined ? pages++ >= PAGES_MOST : recalls++ >= RECALLS_MOST)) return false;
       try {
-        await (seq === undefined ? this.#read() : this.#recall(seq));
+        await (seq === undefined ? this.#readPage() : this.#recall(seq));
         failures = 0;
       } catch (thrown) {
         const error = asError(thrown);
@@ -67,17 +67,17 @@ export class SenderRecall {
     return true;
   }
 
-  async #read(): Promise<void> {
+  async #readPage(): Promise<void> {
     const group = groupIdBytes(this.#group);
     const value = create(HistorySchema, { group, before: BigInt(this.#before), limit: LARGE_PAGE, backward: true });
     const page = await this.#client.request({ case: "history", value }, "log");
     const entries = page.entries.map((sealed) => readEntry(sealed));
-    for (const { kind, header } of entries) if (kind === "recall") this.#gone.add(Number(header.target));
+    for (const { kind, header } of entries) if (kind === "recall") this.#alreadyRecalled.add(Number(header.target));
     // Times can be out of order after an outage or an import, so only a whole page of older entries ends the reading.
     const recent = entries.filter(({ time }) => time >= this.#since);
     this.#before = recent.length === 0 ? 1 : (entries[0]?.seq ?? 1);
-    this.#found = recent
-      .filter(({ seq }) => !this.#gone.delete(seq))
+    this.#toRecall = recent
+      .filter(({ seq }) => !this.#alreadyRecalled.delete(seq))
       .filter(({ kind, sender }) => sender === this.#sender && (kind === "message" || kind === "action"))
       .map(({ seq }) => seq);
   }
@@ -91,6 +91,6 @@ export class SenderRecall {
       if (code !== Code.Forbidden && code !== Code.TargetNotFound) throw error;
       this.refused++;
     }
-    this.#found.pop();
+    this.#toRecall.pop();
   }
 }

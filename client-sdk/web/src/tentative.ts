@@ -6,7 +6,7 @@ import { TENTATIVE_MAX } from "./limits.ts";
 import type { Outgoing } from "./outbox_records.ts";
 
 /** Identifies a message before and after it is committed. */
-const attempt = (of: Pick<Entry, "sender" | "device" | "clientMsgId">): string =>
+const messageKey = (of: Pick<Entry, "sender" | "device" | "clientMsgId">): string =>
   of.clientMsgId.length === 0 ? "" : `${of.sender} ${of.device} ${clientMsgIdText(of.clientMsgId)}`;
 
 export class TentativeMessages {
@@ -23,16 +23,16 @@ export class TentativeMessages {
       const entry = readEntry(sealed);
       // The outbox already shows the messages of this device.
       const isOwn = outgoing.some(({ clientMsgId }) => clientMsgId && sameBytes(clientMsgId, entry.clientMsgId));
-      if (!isOwn && this.#entries.size < TENTATIVE_MAX) this.#entries.set(attempt(entry), entry);
+      if (!isOwn && this.#entries.size < TENTATIVE_MAX) this.#entries.set(messageKey(entry), entry);
     }
     for (const { sender, device, clientMsgId } of push.settled) {
-      this.#entries.delete(attempt({ sender: userIdText(sender), device, clientMsgId }));
+      this.#entries.delete(messageKey({ sender: userIdText(sender), device, clientMsgId }));
     }
   }
 
   /** Removes the tentative message that this entry of the log commits. Returns whether there was one. */
   committed(entry: Entry): boolean {
-    return this.#entries.size > 0 && this.#entries.delete(attempt(entry));
+    return this.#entries.size > 0 && this.#entries.delete(messageKey(entry));
   }
 
   clear(): void {

@@ -34,7 +34,7 @@ export class Threads extends Emitter<ThreadsEvents> {
   #isUsed = false;
   #isLoaded = false;
   #isStale = false;
-  #isAsking = false;
+  #isFetching = false;
   /** The server's last response. Undefined while a newer one is needed or in flight. */
   #answer: Inbox | undefined;
   /** The entries up to this seq were counted in an `Opening`. */
@@ -62,7 +62,7 @@ export class Threads extends Emitter<ThreadsEvents> {
   get followed(): ReadonlyMap<number, FollowedThread> {
     if (!this.#isUsed) {
       this.#isUsed = true;
-      void this.#ask();
+      void this.#fetch();
     }
     return this.#followed;
   }
@@ -115,10 +115,10 @@ export class Threads extends Emitter<ThreadsEvents> {
     const { root, follow } = record;
     const accepted = (): void => {
       if (follow !== undefined) this.#states.set(root, { ...this.#stateOf(root), off: !follow });
-      this.#show();
+      this.#publish();
     };
-    this.#show();
-    done.then(accepted, () => this.#show());
+    this.#publish();
+    done.then(accepted, () => this.#publish());
   }
 
   /** @internal Whether the server's latest answer has neither threads nor mentions. */
@@ -145,7 +145,7 @@ export class Threads extends Emitter<ThreadsEvents> {
     }
     this.#countedTo = Number(opening?.info?.head?.seq ?? 0);
     this.#isStale = false;
-    this.#take(inbox, forgetMarks);
+    this.#applyInbox(inbox, forgetMarks);
   }
 
   /**
@@ -164,13 +164,13 @@ export class Threads extends Emitter<ThreadsEvents> {
   refresh(): void {
     this.#isStale = true;
     this.#answer = this.#forgetMarks = undefined;
-    if (this.#isUsed) void this.#ask();
+    if (this.#isUsed) void this.#fetch();
     else this.#isLoaded = false;
   }
 
-  async #ask(): Promise<void> {
-    if (this.#isAsking) return;
-    this.#isAsking = true;
+  async #fetch(): Promise<void> {
+    if (this.#isFetching) return;
+    this.#isFetching = true;
     while (this.#isStale && this.#session?.alive) {
       this.#isStale = false;
       let pause = LIST_PAUSE_MS;
@@ -179,29 +179,29 @@ export class Threads extends Emitter<ThreadsEvents> {
         const forgetMarks = this.#marks.asking(this.#group);
         const inbox = await this.#session.request({ case: "getInbox", value }, "inbox");
         if (inbox.unknown.length > 0) [this.#isStale, pause] = [true, LIST_RETRY_MS];
-        else this.#take(inbox, forgetMarks);
+        else this.#applyInbox(inbox, forgetMarks);
       } catch (thrown) {
         if (asError(thrown).temporary) this.#isStale = true;
         if (this.#session?.alive) pause = LIST_RETRY_MS;
       }
       await new Promise((resolve) => setTimeout(resolve, pause));
     }
-    this.#isAsking = false;
+    this.#isFetching = false;
   }
 
-  #take(inbox: Inbox, forgetMarks: () => void): void {
+  #applyInbox(inbox: Inbox, forgetMarks: () => void): void {
     if (!this.#isStale) this.#answer = inbox;
     this.#states = new Map(inbox.groups[0]?.threads.map((state) => [Number(state.root), state]));
     this.#isLoaded = true;
     forgetMarks();
-    this.#show();
+    this.#publish();
   }
 
   #stateOf(root: number): ThreadState {
     return this.#states.get(root) ?? create(ThreadStateSchema, { root: BigInt(root) });
   }
 
-  #show(): void {
+  #publish(): void {
     const roots = [...this.#states.keys(), ...this.#marks.newlyFollowed(this.#group)];
     this.#followed = new Map(roots.map((root) => [root, this.#marks.apply(this.#group, this.#stateOf(root))]));
     this.emit("change", this.#followed);

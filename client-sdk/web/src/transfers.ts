@@ -4,7 +4,7 @@ import { TRANSFERS_AT_ONCE } from "./limits.ts";
 import { type MediaAccess, type MediaRequest, type MediaResponse, mediaRequest } from "./media_http.ts";
 import type { Signal } from "./platform/platform.ts";
 
-class Turns {
+class Semaphore {
   #running = 0;
   /** The functions that start the waiting transfers, in the order of their arrival. */
   readonly #waiting = new Set<() => void>();
@@ -36,7 +36,7 @@ class Turns {
   }
 }
 
-const turnsOfClients = new WeakMap<MediaAccess, Turns>();
+const semaphores = new WeakMap<MediaAccess, Semaphore>();
 
 /** Like `mediaRequest`, but waits for its turn among the client's transfers. Use it for requests that can take long. */
 export async function transferRequest(
@@ -44,12 +44,12 @@ export async function transferRequest(
   path: string,
   request: MediaRequest,
 ): Promise<MediaResponse> {
-  const turns = turnsOfClients.get(access) ?? new Turns();
-  turnsOfClients.set(access, turns);
-  await turns.begin(request.signal);
+  const semaphore = semaphores.get(access) ?? new Semaphore();
+  semaphores.set(access, semaphore);
+  await semaphore.begin(request.signal);
   try {
     return await mediaRequest(access, path, request);
   } finally {
-    turns.end();
+    semaphore.end();
   }
 }

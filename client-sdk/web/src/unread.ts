@@ -9,7 +9,7 @@ import { hiddenUnread, isHidden, type Kept } from "./own_values.ts";
  */
 export class UnreadCount {
   #inputs: readonly unknown[] = [];
-  #gone = 0;
+  #expiredOrRecalled = 0;
   /** The running count up to which all messages have expired. */
   #floor = 0;
   /** The running counts of later messages whose timers have ended, by seq. */
@@ -38,9 +38,9 @@ export class UnreadCount {
       this.#inputs = inputs;
       for (const [seq, count] of this.#expired) if (count <= read) this.#expired.delete(seq);
       const gone = new Set([...this.#expired.keys(), ...recalledSeqs(read, entries)]);
-      this.#gone = [...gone].filter((seq) => !isHidden(kept, seq)).length;
+      this.#expiredOrRecalled = [...gone].filter((seq) => !isHidden(kept, seq)).length;
     }
-    return Math.max(0, head - read - hiddenUnread(kept, read) - this.#gone);
+    return Math.max(0, head - read - hiddenUnread(kept, read) - this.#expiredOrRecalled);
   }
 }
 

@@ -7,7 +7,7 @@ import { create } from "@bufbuild/protobuf";
 import { CheckedPage } from "../src/encryption/checked_page.ts";
 import { openFile, sealFile, transform } from "../src/encryption/files.ts";
 import { keyCheck } from "../src/encryption/keyring.ts";
-import { withoutPlaces } from "../src/encryption/places.ts";
+import { withoutLocation } from "../src/encryption/places.ts";
 import { Vault } from "../src/encryption/vault.ts";
 import { Code, FolkmootError } from "../src/errors.ts";
 import { ClientFrameSchema } from "../src/gen/folkmoot/v1/client_pb.ts";
@@ -22,7 +22,7 @@ import { ANN, eventually, GROUP, until, world } from "./support/harness.ts";
 const bytesOf = async (file: Blob): Promise<Buffer> => Buffer.from(await file.arrayBuffer());
 const latin = (text: string): Blob => new Blob([Buffer.from(text, "latin1")]);
 const cleaned = async (text: string): Promise<string> =>
-  (await bytesOf(await withoutPlaces(latin(text)))).toString("latin1");
+  (await bytesOf(await withoutLocation(latin(text)))).toString("latin1");
 
 test("files and key checks are those of the Rust core", async () => {
   const vectors = JSON.parse(readFileSync("../keys/vectors.json", "utf8"));

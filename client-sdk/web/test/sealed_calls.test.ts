@@ -47,7 +47,7 @@ test("a WebRTC library whose tracks have no transform makes no connection", () =
       isClosed = true;
     }
   }
-  const link = () => new Link({ RTCPeerConnection }, { opened() {}, heard() {} }, Sealer.prototype);
+  const link = () => new Link({ RTCPeerConnection }, { opened() {}, received() {} }, Sealer.prototype);
   assert.throws(link, { name: "cannot_seal" });
   assert.ok(isClosed);
 });
@@ -69,7 +69,7 @@ test("Safari before 17.2 sends its camera in one layer if the call is sealed", (
       createDataChannel = () => new EventTarget();
       close(): void {}
     }
-    new Link({ RTCPeerConnection }, { opened() {}, heard() {} }, sealer).close();
+    new Link({ RTCPeerConnection }, { opened() {}, received() {} }, sealer).close();
     return layers[1];
   };
   const sealer = { attach() {} } as unknown as Sealer;

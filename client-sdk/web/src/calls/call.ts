@@ -32,7 +32,7 @@ import type {
 /** Timeout for one attempt to connect, counted from the node's answer. */
 const CONNECT_MS = 15_000;
 /** A call that has never connected makes no further attempt after this time. */
-const FIRST_MS = 20_000;
+const FIRST_CONNECT_MS = 20_000;
 /** A call whose connection has broken makes no further attempt after this time. */
 const RECONNECT_MS = 60_000;
 /** The backoff between attempts stops growing after this many failures. A user may join 30 times in a minute. */
@@ -43,7 +43,7 @@ const PULSE_MS = 1_000;
 const RENEW_MS = 5_000;
 /** How long the connection stays open after hanging up, so that the leave message can still be sent. */
 const GOODBYE_MS = 500;
-const SHUT_OUT: readonly number[] = [Code.Forbidden, Code.Banned, Code.NotFound];
+const ACCESS_DENIED_CODES: readonly number[] = [Code.Forbidden, Code.Banned, Code.NotFound];
 
 export type CallEvents = {
   /** Any field of the call has changed. */
@@ -92,12 +92,12 @@ export class Call extends Emitter<CallEvents> {
   sounds: readonly CallTrack[] = [];
   readonly #client: Folkmoot;
   readonly #options: JoinOptions;
-  readonly #listeners: (() => void)[];
+  readonly #unsubscribes: (() => void)[];
   #tracks: CallTracks;
   #link: Link | undefined;
   #sealer: Sealer | undefined;
-  #places: readonly CallPlace[] = [];
-  #wanted: readonly WantedPicture[] | undefined;
+  #trackSlots: readonly CallPlace[] = [];
+  #pictures: readonly WantedPicture[] | undefined;
   /** Number of times that an admin has muted this seat. */
   #mutes = 0;
   /** When the call was last known to be connected. */
@@ -119,7 +119,7 @@ export class Call extends Emitter<CallEvents> {
     const leave = (): void => this.leave();
     const pulse = setInterval(() => this.#pulse(), PULSE_MS);
     globalThis.addEventListener?.("pagehide", leave);
-    this.#listeners = [
+    this.#unsubscribes = [
       client.on("state", (state) => state === "closed" && leave()),
       client.on("welcome", () => {
         if (this.state === "connected") this.#renew();
@@ -162,7 +162,7 @@ export class Call extends Emitter<CallEvents> {
    * somebody else.
    */
   picture(seat: bigint, screen = false): CallTrack | undefined {
-    return this.#places
+    return this.#trackSlots
       .filter((place) => place.seat === seat && place.screen === screen)
       .map(({ mid }) => this.#link?.track(mid))
       .find((track) => track?.kind === "video");
@@ -172,7 +172,7 @@ export class Call extends Emitter<CallEvents> {
   send(source: CallSource, track: CallTrack | undefined): void {
     if (this.#tracks[source] === track) return;
     this.#tracks = { ...this.#tracks, [source]: track };
-    this.#sendOwn();
+    this.#sendOwnTracks();
   }
 
   /** Rings at most 50 members into this call, unless they have answered it before. Rejects like `start`. */
@@ -182,7 +182,7 @@ export class Call extends Emitter<CallEvents> {
 
   raiseHand(isRaised: boolean): void {
     this.hand = isRaised;
-    this.#sendOwn();
+    this.#sendOwnTracks();
     this.emit("change", this);
   }
 
@@ -194,9 +194,9 @@ export class Call extends Emitter<CallEvents> {
     const text = (list: readonly WantedPicture[] | undefined) =>
       list?.map((one) => [one.seat, one.screen, one.height]).join();
     const wanted = pictures.map(({ seat, screen, height }) => ({ seat, screen, height: Math.round(height) }));
-    if (text(wanted) === text(this.#wanted)) return;
-    this.#wanted = wanted;
-    this.#sendWanted();
+    if (text(wanted) === text(this.#pictures)) return;
+    this.#pictures = wanted;
+    this.#sendPictures();
   }
 
   /**
@@ -204,16 +204,16 @@ export class Call extends Emitter<CallEvents> {
    * lower roles, and needs the state `connected`.
    */
   mute(seat: bigint): void {
-    this.#act(CallActionKind.MUTE, seat);
+    this.#sendAction(CallActionKind.MUTE, seat);
   }
 
   /** Removes a person with all devices. They cannot return to this call. */
   remove(seat: bigint): void {
-    this.#act(CallActionKind.REMOVE, seat);
+    this.#sendAction(CallActionKind.REMOVE, seat);
   }
 
   endForAll(): void {
-    this.#act(CallActionKind.END);
+    this.#sendAction(CallActionKind.END);
   }
 
   /** Hangs up. This ends a direct call. A group call ends when its last person leaves. */
@@ -221,20 +221,21 @@ export class Call extends Emitter<CallEvents> {
     this.#giveUp("left");
   }
 
-  #act(kind: CallActionKind, seat = 0n): boolean {
-    return this.#link?.say({ case: "action", value: { kind, seat } }) ?? false;
+  #sendAction(kind: CallActionKind, seat = 0n): boolean {
+    return this.#link?.sendMessage({ case: "action", value: { kind, seat } }) ?? false;
   }
 
-  #sendOwn(): void {
+  #sendOwnTracks(): void {
     if (this.end !== undefined) return;
     const { microphone, camera, screen } = this.#tracks;
     this.#link?.send(this.maySend ? this.#tracks : {});
     const value = { microphone: !!microphone, camera: !!camera, screen: !!screen, hand: this.hand };
-    this.#link?.say({ case: "signals", value });
+    this.#link?.sendMessage({ case: "signals", value });
   }
 
-  #sendWanted(): void {
-    if (this.#wanted !== undefined) this.#link?.say({ case: "pictures", value: { pictures: [...this.#wanted] } });
+  #sendPictures(): void {
+    if (this.#pictures !== undefined)
+      this.#link?.sendMessage({ case: "pictures", value: { pictures: [...this.#pictures] } });
   }
 
   /**
@@ -249,7 +250,7 @@ export class Call extends Emitter<CallEvents> {
 
   #renew(): void {
     this.#renewAt = Infinity;
-    const value = create(JoinCallSchema, { ...this.#name(), seat: this.seat, seals: this.isSealed });
+    const value = create(JoinCallSchema, { ...this.#callId(), seat: this.seat, seals: this.isSealed });
     this.#client.request({ case: "joinCall", value }, "callSeat").catch((error: unknown) => {
       if (asError(error).temporary) this.#renewAt = Math.min(this.#renewAt, Date.now() + RENEW_MS);
     });
@@ -260,15 +261,15 @@ export class Call extends Emitter<CallEvents> {
       await this.#attempt();
       if (this.state === "connected") {
         failures = 0;
-        this.#places = [];
+        this.#trackSlots = [];
         this.speaking = [];
-        this.#set("reconnecting");
+        this.#setState("reconnecting");
       }
       if (this.end !== undefined || this.#endsByError()) return;
       const backoff = fullJitter(Math.min(failures, BACKOFF_STEPS), this.#options.random);
-      await this.#sleeper.sleep(Math.min(Math.max(this.error?.retryAfterMs ?? 0, backoff), FIRST_MS));
+      await this.#sleeper.sleep(Math.min(Math.max(this.error?.retryAfterMs ?? 0, backoff), FIRST_CONNECT_MS));
       const isFirst = this.state === "connecting";
-      if (Date.now() - this.#connectedAt < (isFirst ? FIRST_MS : RECONNECT_MS)) continue;
+      if (Date.now() - this.#connectedAt < (isFirst ? FIRST_CONNECT_MS : RECONNECT_MS)) continue;
       this.#giveUp(!isFirst ? "lost" : this.error === undefined ? "unreachable" : "refused");
     }
   }
@@ -280,7 +281,7 @@ export class Call extends Emitter<CallEvents> {
     try {
       if (this.isSealed) this.#sealer ??= await this.#startSealer();
       if (this.isSealed && this.end !== undefined) return this.#sealer?.close();
-      const hooks: LinkHooks = { opened: () => this.#opened(link), heard: (what) => this.#hear(what) };
+      const hooks: LinkHooks = { opened: () => this.#opened(link), received: (what) => this.#onForwarderMessage(what) };
       const link = new Link(this.#options, hooks, this.#sealer);
       this.#link = link;
       await link.connect((offer) => this.#join(offer), CONNECT_MS);
@@ -300,14 +301,15 @@ export class Call extends Emitter<CallEvents> {
       changed: () => this.emit("change", this),
       failed: (error) => {
         this.error = error;
-        this.#giveUp(SHUT_OUT.includes(error.code) ? "removed" : "refused");
+        this.#giveUp(ACCESS_DENIED_CODES.includes(error.code) ? "removed" : "refused");
       },
     });
   }
 
+  /** Ends the call if the last error is final. Returns whether it did. */
   #endsByError(): boolean {
     if (this.error === undefined || this.error.temporary) return false;
-    const isShutOut = SHUT_OUT.includes(this.error.code);
+    const isShutOut = ACCESS_DENIED_CODES.includes(this.error.code);
     if (this.error.code === Code.TargetNotFound) this.#finish("over");
     else this.#giveUp(isShutOut && this.state === "reconnecting" ? "removed" : "refused");
     return true;
@@ -315,7 +317,7 @@ export class Call extends Emitter<CallEvents> {
 
   async #join(offer: string): Promise<CallSeat> {
     this.#renewAt = Infinity;
-    const value = create(JoinCallSchema, { ...this.#name(), offer, seat: this.seat, seals: this.isSealed });
+    const value = create(JoinCallSchema, { ...this.#callId(), offer, seat: this.seat, seals: this.isSealed });
     const given = await this.#client.request({ case: "joinCall", value }, "callSeat");
     if (given.seat !== this.seat) this.#mutes = 0;
     this.seat = given.seat;
@@ -323,7 +325,7 @@ export class Call extends Emitter<CallEvents> {
     return given;
   }
 
-  #name(): { group: Uint8Array; seq: bigint } {
+  #callId(): { group: Uint8Array; seq: bigint } {
     return { group: groupIdBytes(this.group), seq: BigInt(this.seq) };
   }
 
@@ -333,17 +335,17 @@ export class Call extends Emitter<CallEvents> {
     if (this.end !== undefined) return;
     this.#connectedAt = Date.now();
     this.sounds = link.sounds;
-    this.#sendOwn();
-    this.#sendWanted();
-    this.#set("connected");
+    this.#sendOwnTracks();
+    this.#sendPictures();
+    this.#setState("connected");
   }
 
-  #hear(what: FromForwarder["what"]): void {
+  #onForwarderMessage(what: FromForwarder["what"]): void {
     if (this.end !== undefined) return;
     this.#connectedAt = Date.now();
     if (what.case === "view") this.#takeView(what.value);
     if (what.case === "places") {
-      this.#places = what.value.places;
+      this.#trackSlots = what.value.places;
       this.speaking = what.value.speaking;
       this.lacksBandwidth = what.value.lacksBandwidth;
     }
@@ -361,7 +363,7 @@ export class Call extends Emitter<CallEvents> {
     this.isAdmin = isAdmin;
     this.#mutes = muted;
     if (isMuted) this.#tracks = { ...this.#tracks, microphone: undefined };
-    if (isMuted || hasOtherRight) this.#sendOwn();
+    if (isMuted || hasOtherRight) this.#sendOwnTracks();
     if (isMuted) this.emit("muted", undefined);
   }
 
@@ -371,12 +373,12 @@ export class Call extends Emitter<CallEvents> {
    */
   #giveUp(why: CallEnd): void {
     if (this.end !== undefined) return;
-    this.#finish(why, this.#act(CallActionKind.LEAVE));
+    this.#finish(why, this.#sendAction(CallActionKind.LEAVE));
     if (this.seat !== 0n || this.#options.hasAccepted) this.#freeSeat();
   }
 
   #freeSeat(): void {
-    const value = create(LeaveCallSchema, { ...this.#name(), seat: this.seat });
+    const value = create(LeaveCallSchema, { ...this.#callId(), seat: this.seat });
     this.#client.request({ case: "leaveCall", value }, "ok").catch(() => {}); // the node frees it after 30 seconds
   }
 
@@ -387,15 +389,15 @@ export class Call extends Emitter<CallEvents> {
     if (hasGoodbye) setTimeout(() => link?.close(), GOODBYE_MS);
     else link?.close();
     this.#sealer?.close();
-    for (const remove of this.#listeners) remove();
+    for (const remove of this.#unsubscribes) remove();
     this.end = why;
     this.sounds = [];
-    this.#places = [];
+    this.#trackSlots = [];
     this.#sleeper.wake();
-    this.#set("ended");
+    this.#setState("ended");
   }
 
-  #set(state: CallState): void {
+  #setState(state: CallState): void {
     this.state = state;
     this.emit("change", this);
   }

@@ -24,32 +24,32 @@ export const isKeyFrame = (frame: Uint8Array): boolean => ((frame[0] ?? 1) & 1) 
  * before the frame is decrypted.
  */
 const clearBytes = (frame: Bytes, isVideo: boolean): number => (!isVideo ? 0 : isKeyFrame(frame) ? 10 : 3);
-const drawn = (bytes: number): bigint => numberOf(crypto.getRandomValues(new Uint8Array(bytes)));
+const randomNumber = (bytes: number): bigint => numberOf(crypto.getRandomValues(new Uint8Array(bytes)));
 
-interface Sent {
+interface SendStream {
   readonly key: Promise<FrameKey>;
   counter: bigint;
 }
 
-interface Received {
+interface ReceiveStream {
   readonly key: FrameKey;
   highest: bigint;
   /** A bitmap against replays: bit n is set if the frame with the counter `highest` - n was decrypted. */
   seen: bigint;
 }
 
-interface Held {
+interface EpochKey {
   /** The lowest 16 bits of the number of the group key. */
   readonly number: bigint;
   readonly baseKey: Bytes;
-  readonly sent: Map<CallSource, Sent>;
-  readonly received: Map<bigint, Received>;
+  readonly sent: Map<CallSource, SendStream>;
+  readonly received: Map<bigint, ReceiveStream>;
   /** When the key expires, as a `Date.now()`. It is no timer, because timers stand still while a device sleeps. */
   until: number;
 }
 
-/** Notes a counter. False if it has come before, or is too old to tell. */
-function isNew(stream: Received, counter: bigint): boolean {
+/** Records the counter of a frame. Returns false for a replay, or if the counter is too old to tell. */
+function acceptCounter(stream: ReceiveStream, counter: bigint): boolean {
   const ahead = counter - stream.highest;
   if (ahead > 0n) {
     stream.seen = ahead < WINDOW ? BigInt.asUintN(Number(WINDOW), stream.seen << ahead) : 0n;
@@ -63,7 +63,7 @@ function isNew(stream: Received, counter: bigint): boolean {
 
 export class Frames {
   /** The keys of the call, the newest first. */
-  #keys: Held[] = [];
+  #keys: EpochKey[] = [];
   #sends = false;
   readonly #lacksKey: () => void;
 
@@ -95,8 +95,8 @@ export class Frames {
     // The stream's id and first counter are random, because a node could give two devices the same seat, and a page
     // forgets its counters.
     const stream = held.sent.get(source) ?? {
-      key: deriveKey(held.baseKey, (drawn(5) << 24n) | (BigInt(TRACKS.indexOf(source)) << 16n) | held.number),
-      counter: drawn(7),
+      key: deriveKey(held.baseKey, (randomNumber(5) << 24n) | (BigInt(TRACKS.indexOf(source)) << 16n) | held.number),
+      counter: randomNumber(7),
     };
     held.sent.set(source, stream);
     const [counter, start] = [stream.counter++, frame.subarray(0, clear)];
@@ -123,6 +123,6 @@ export class Frames {
     // Record the stream only after decryption, so that nobody without the key can evict another stream.
     const stream = received.get(kid) ?? { key, highest: counter, seen: 0n };
     remember(received, kid, stream, STREAMS_MAX);
-    return isNew(stream, counter) ? { kid, plain: joined(start, plain) } : undefined;
+    return acceptCounter(stream, counter) ? { kid, plain: joined(start, plain) } : undefined;
   }
 }

@@ -40,12 +40,12 @@ const ONE_LAYER: RTCRtpEncodingParameters[] = [{ scaleResolutionDownBy: 2, maxBi
  */
 const BREAKS_SEALED_LAYERS = /\b(?:Version\/|(?:iPhone|CPU) OS )(?:1[56][._]|17[._][01](?!\d))/;
 
-export type Said = NonNullable<MessageInitShape<typeof ToForwarderSchema>["what"]>;
+export type ForwarderMessage = NonNullable<MessageInitShape<typeof ToForwarderSchema>["what"]>;
 
 export interface LinkHooks {
-  /** Called when the connection is open: audio and video flow, and `say` works. */
+  /** Called when the connection is open: audio and video flow, and `sendMessage` works. */
   opened(): void;
-  heard(what: FromForwarder["what"]): void;
+  received(what: FromForwarder["what"]): void;
 }
 
 export class Link {
@@ -54,19 +54,19 @@ export class Link {
   readonly #peer: RTCPeerConnection;
   readonly #channel: RTCDataChannel;
   readonly #senders = new Map<CallSource, RTCRtpSender>();
-  readonly #places: RTCRtpTransceiver[] = [];
+  readonly #receivers: RTCRtpTransceiver[] = [];
   readonly #isSealed: boolean;
-  #finish = (): void => {};
+  #resolveClosed = (): void => {};
   #isClosed = false;
   #deadline: ReturnType<typeof setTimeout> | undefined;
-  #interrupted: ReturnType<typeof setTimeout> | undefined;
+  #disconnectTimer: ReturnType<typeof setTimeout> | undefined;
 
   /** Throws if the platform has no WebRTC. With a `sealer`, every frame in either direction passes through it. */
   constructor(options: CallOptions, hooks: LinkHooks, sealer?: Sealer) {
     const Peer = (options.RTCPeerConnection ?? globalThis.RTCPeerConnection) as typeof RTCPeerConnection | undefined;
     if (Peer === undefined) throw new TypeError("calls need WebRTC: pass the option `RTCPeerConnection`");
     this.closed = new Promise((resolve) => {
-      this.#finish = resolve;
+      this.#resolveClosed = resolve;
     });
     const peer = new Peer({ bundlePolicy: "max-bundle" });
     this.#peer = peer;
@@ -90,7 +90,7 @@ export class Link {
     for (let at = 0; at < VOICES + pictures; at++) {
       const place = peer.addTransceiver(at < VOICES ? "audio" : "video", { direction: "recvonly" });
       attach(place.receiver, at < VOICES ? "voice" : "picture");
-      this.#places.push(place);
+      this.#receivers.push(place);
     }
     this.#channel = peer.createDataChannel("call", { negotiated: true, id: 0 });
     this.#channel.binaryType = "arraybuffer";
@@ -99,24 +99,25 @@ export class Link {
       if (!this.#isClosed) hooks.opened();
     });
     this.#channel.addEventListener("message", ({ data }: MessageEvent<ArrayBuffer>) => {
-      if (!this.#isClosed) hooks.heard(fromBinary(FromForwarderSchema, new Uint8Array(data)).what);
+      if (!this.#isClosed) hooks.received(fromBinary(FromForwarderSchema, new Uint8Array(data)).what);
     });
     this.#channel.addEventListener("close", () => this.close());
     peer.addEventListener("connectionstatechange", () => {
-      clearTimeout(this.#interrupted);
+      clearTimeout(this.#disconnectTimer);
       if (peer.connectionState === "failed" || peer.connectionState === "closed") this.close();
-      if (peer.connectionState === "disconnected") this.#interrupted = setTimeout(() => this.close(), DISCONNECTED_MS);
+      if (peer.connectionState === "disconnected")
+        this.#disconnectTimer = setTimeout(() => this.close(), DISCONNECTED_MS);
     });
   }
 
   /** The tracks in which the voices arrive. */
   get sounds(): MediaStreamTrack[] {
-    return this.#places.slice(0, VOICES).map(({ receiver }) => receiver.track);
+    return this.#receivers.slice(0, VOICES).map(({ receiver }) => receiver.track);
   }
 
   /** The receiving track with this mid. */
   track(mid: string): MediaStreamTrack | undefined {
-    return this.#places.find((place) => place.mid === mid)?.receiver.track;
+    return this.#receivers.find((place) => place.mid === mid)?.receiver.track;
   }
 
   /**
@@ -157,7 +158,7 @@ export class Link {
   }
 
   /** Sends a message to the forwarder on the data channel. Returns false if the channel is not open. */
-  say(what: Said): boolean {
+  sendMessage(what: ForwarderMessage): boolean {
     if (this.#isClosed || this.#channel.readyState !== "open") return false;
     this.#channel.send(toBinary(ToForwarderSchema, create(ToForwarderSchema, { what })) as Uint8Array<ArrayBuffer>);
     return true;
@@ -167,8 +168,8 @@ export class Link {
     if (this.#isClosed) return;
     this.#isClosed = true;
     clearTimeout(this.#deadline);
-    clearTimeout(this.#interrupted);
+    clearTimeout(this.#disconnectTimer);
     this.#peer.close();
-    this.#finish();
+    this.#resolveClosed();
   }
 }

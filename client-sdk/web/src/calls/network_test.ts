@@ -17,10 +17,10 @@ async function isOpen(client: Folkmoot, options: CallOptions, only: "udp" | "rel
   let hasOpened = false;
   const opened = (): void => {
     hasOpened = true;
-    link.say({ case: "action", value: { kind: CallActionKind.LEAVE } });
+    link.sendMessage({ case: "action", value: { kind: CallActionKind.LEAVE } });
     link.close();
   };
-  const link: Link = new Link({ ...options, pictures: 0 }, { opened, heard: () => {} });
+  const link: Link = new Link({ ...options, pictures: 0 }, { opened, received: () => {} });
   const join = (offer: string) => client.request({ case: "joinCall", value: { offer } }, "callSeat");
   try {
     await link.connect(join, WITHIN_MS, only);

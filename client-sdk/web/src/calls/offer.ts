@@ -1,19 +1,19 @@
 /** Shortens the offer of a browser to what a forwarder needs. This module does no I/O. */
 
 const CODEC = /^a=rtpmap:(\d+) (?:opus|VP8)\//i;
-const REPEATS = /^a=fmtp:(\d+) apt=(\d+)/;
-const ABOUT_CODEC = /^a=(?:rtpmap|fmtp|rtcp-fb):(\d+) /;
+const RETRANSMISSION = /^a=fmtp:(\d+) apt=(\d+)/;
+const CODEC_ATTRIBUTE = /^a=(?:rtpmap|fmtp|rtcp-fb):(\d+) /;
 
 function withOurCodecs(lines: readonly string[]): string[] {
   const [head = "", ...rest] = lines;
   if (!/^m=(audio|video) /.test(head)) return [...lines];
   const kept = new Set(rest.flatMap((line) => CODEC.exec(line)?.[1] ?? []));
   for (const line of rest) {
-    const [, repeats, original = ""] = REPEATS.exec(line) ?? [];
+    const [, repeats, original = ""] = RETRANSMISSION.exec(line) ?? [];
     if (repeats !== undefined && kept.has(original)) kept.add(repeats);
   }
   const isKept = (line: string): boolean => {
-    const codec = ABOUT_CODEC.exec(line)?.[1];
+    const codec = CODEC_ATTRIBUTE.exec(line)?.[1];
     return codec === undefined || kept.has(codec);
   };
   // Kind, port and protocol stand before the codecs.

@@ -11,11 +11,11 @@ import { checkSealing } from "./sealer.ts";
 /** Maximum number of attempts for a request. It is low, because a person is waiting. */
 const ATTEMPTS = 5;
 /** The error codes that are retried. Other temporary errors, such as a mute or slow mode, last too long for a retry. */
-const BRIEF: readonly number[] = [Code.Busy, Code.Unavailable, Code.Deadline, LocalCode.Disconnected];
+const RETRIED_CODES: readonly number[] = [Code.Busy, Code.Unavailable, Code.Deadline, LocalCode.Disconnected];
 
-function insist<T>(work: () => Promise<T>, random?: () => number): Promise<T> {
+function retryBriefly<T>(work: () => Promise<T>, random?: () => number): Promise<T> {
   return withRetries(work, ({ code }, failures) =>
-    failures < ATTEMPTS && BRIEF.includes(code) ? fullJitter(failures, random) : undefined,
+    failures < ATTEMPTS && RETRIED_CODES.includes(code) ? fullJitter(failures, random) : undefined,
   );
 }
 
@@ -33,8 +33,8 @@ export async function answerRing(
   const seals = accept && isEncrypted(group);
   const value = create(AnswerRingSchema, { group: groupIdBytes(group), seq: BigInt(seq), accept, seals, busy });
   try {
-    if (seals) await insist(() => checkSealing(client, group));
-    await insist(() => client.request({ case: "answerRing", value }, "ok"));
+    if (seals) await retryBriefly(() => checkSealing(client, group));
+    await retryBriefly(() => client.request({ case: "answerRing", value }, "ok"));
     return true;
   } catch (error) {
     const { code } = asError(error);
@@ -44,13 +44,13 @@ export async function answerRing(
 }
 
 async function serverStamp(client: Folkmoot, random?: () => number): Promise<bigint> {
-  return (await insist(() => client.request({ case: "ping", value: {} }, "pong"), random)).stamp;
+  return (await retryBriefly(() => client.request({ case: "ping", value: {} }, "pong"), random)).stamp;
 }
 
 export async function ringInto(client: Folkmoot, group: string, seq: number, users: readonly string[]): Promise<void> {
   const clientMsgId = newClientMsgId(await serverStamp(client));
   const wanted = { group: groupIdBytes(group), running: BigInt(seq), ring: users.map(userIdBytes), clientMsgId };
-  await insist(() => client.request({ case: "startCall", value: wanted }, "sent"));
+  await retryBriefly(() => client.request({ case: "startCall", value: wanted }, "sent"));
 }
 
 export interface NewCall {
@@ -74,11 +74,11 @@ export async function startCall(
   const checkWanted = (): void => {
     if (signal?.aborted) throw closedError("the caller has hung up");
   };
-  if (isEncrypted(group)) await insist(() => checkSealing(client, group), random);
+  if (isEncrypted(group)) await retryBriefly(() => checkSealing(client, group), random);
   const stamp = await serverStamp(client, random);
   const wanted = { group: groupIdBytes(group), camera, ring: ring.map(userIdBytes) };
   let clientMsgId = newClientMsgId(stamp);
-  return insist(async () => {
+  return retryBriefly(async () => {
     checkWanted();
     try {
       return Number((await client.request({ case: "startCall", value: { ...wanted, clientMsgId } }, "sent")).seq);

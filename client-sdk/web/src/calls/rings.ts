@@ -13,7 +13,7 @@ const FRESH_MS = 60_000;
  * Interval at which a ring checks the clock for its end. One timeout would not do, because timers stand still while a
  * laptop sleeps.
  */
-const LOOK_MS = 500;
+const EXPIRY_CHECK_MS = 500;
 /** The delays before each retry of the request for a group's call. */
 const RETRY_MS = [500, 2_000, 5_000];
 
@@ -55,7 +55,7 @@ export class Rings extends Emitter<RingsEvents> {
    * list had when the mention arrived.
    */
   readonly #bumped = new Map<string, number>();
-  readonly #listeners: (() => void)[];
+  readonly #unsubscribes: (() => void)[];
   #list: readonly CallInfo[] = [];
   #isClosed = false;
 
@@ -63,7 +63,7 @@ export class Rings extends Emitter<RingsEvents> {
     super();
     this.#client = client;
     this.#open = open;
-    this.#listeners = [
+    this.#unsubscribes = [
       client.on("bump", ({ group, mentioned }) => mentioned && this.#takeMention(group)),
       client.on("called", ({ group, time }) => this.#isFresh(time) && this.check(group)),
       client.on("welcome", () => {
@@ -84,7 +84,7 @@ export class Rings extends Emitter<RingsEvents> {
 
   /** Asks whether a group rings. Call it when you learn of a call in another way, such as by a push notification. */
   check(group: string): void {
-    void this.#ask(group);
+    void this.#fetchCall(group);
   }
 
   /**
@@ -113,12 +113,12 @@ export class Rings extends Emitter<RingsEvents> {
     if (ringing === undefined) return;
     ringing.stop();
     this.#ringing.delete(group);
-    this.#tell();
+    this.#publishList();
   }
 
   close(): void {
     this.#isClosed = true;
-    for (const remove of this.#listeners) remove();
+    for (const remove of this.#unsubscribes) remove();
     for (const call of this.#list) this.ignore(call);
   }
 
@@ -171,7 +171,7 @@ export class Rings extends Emitter<RingsEvents> {
     }
   }
 
-  async #ask(group: string): Promise<void> {
+  async #fetchCall(group: string): Promise<void> {
     for (const wait of [...RETRY_MS, undefined]) {
       if (this.#isClosed || this.#client.welcome?.calls !== true) return;
       this.#asked.add(group);
@@ -180,7 +180,7 @@ export class Rings extends Emitter<RingsEvents> {
       try {
         const call = await readCall(this.#client, group);
         if (before !== undefined && (call?.seq !== before.seq || call.ringMs === 0)) this.ignore(before);
-        if (call !== undefined) this.#ring(call, askedAt + call.ringMs);
+        if (call !== undefined) this.#startRing(call, askedAt + call.ringMs);
         return;
       } catch (error) {
         if (wait === undefined || !asError(error).temporary) return; // the user sees a missed call
@@ -189,7 +189,7 @@ export class Rings extends Emitter<RingsEvents> {
     }
   }
 
-  #ring(call: CallInfo, until: number): void {
+  #startRing(call: CallInfo, until: number): void {
     const known = this.#ringing.get(call.group)?.call;
     const ended = this.#ended.get(call.group);
     const hasRung = ended?.seq === call.seq && (ended.rangSeq ?? 0) >= (call.rangSeq ?? 0) && this.#isFresh(ended.time);
@@ -203,17 +203,17 @@ export class Rings extends Emitter<RingsEvents> {
     };
     if (isOver()) return;
     const look = (): void => void (isOver() && this.ignore(call));
-    const timer = setInterval(look, LOOK_MS);
+    const timer = setInterval(look, EXPIRY_CHECK_MS);
     const listeners = [group.view.on("change", look), group.on("lost", (why) => why && this.ignore(call))];
     const stop = (): void => {
       clearInterval(timer);
       for (const remove of listeners) remove();
     };
     this.#ringing.set(call.group, { call, stop });
-    this.#tell();
+    this.#publishList();
   }
 
-  #tell(): void {
+  #publishList(): void {
     this.#list = [...this.#ringing.values()].map(({ call }) => call);
     this.emit("change", this.#list);
   }

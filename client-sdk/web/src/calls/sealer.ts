@@ -22,7 +22,7 @@ export async function checkSealing(client: Folkmoot, group: string): Promise<voi
 export interface SealerHooks {
   /** `sends` has changed. */
   changed(): void;
-  /** The call cannot go on. */
+  /** Called after an error that ends the call. */
   failed(error: FolkmootError): void;
 }
 
@@ -55,7 +55,7 @@ export class Sealer {
       failed: hooks.failed,
     });
     sealer.#stop = () => watch.stop();
-    worker.onmessage = ({ data }: MessageEvent<WorkerNews>) => data === "lacksKey" && watch.look();
+    worker.onmessage = ({ data }: MessageEvent<WorkerNews>) => data === "lacksKey" && watch.poll();
     worker.onerror = ({ message }) =>
       hooks.failed(encryptionError("cannot_seal", `cannot encrypt the call: ${message}`));
     return sealer;

@@ -39,14 +39,14 @@ const bytesOf = (number: bigint, length: number): Bytes =>
   Uint8Array.from({ length }, (_, at) => Number((number >> BigInt(8 * (length - 1 - at))) & 0xffn));
 
 /** Encodes a key id or counter for a header. Returns its four bits for the first byte, and its extra bytes. */
-function field(number: bigint): [number, Bytes] {
+function encodeField(number: bigint): [number, Bytes] {
   if (number < EXTENDED) return [Number(number), new Uint8Array()];
   const length = Math.ceil(number.toString(16).length / 2);
   return [EXTENDED + length - 1, bytesOf(number, length)];
 }
 
 export function writeHeader(kid: bigint, counter: bigint): Bytes {
-  const [[high, kidBytes], [low, counterBytes]] = [field(kid), field(counter)];
+  const [[high, kidBytes], [low, counterBytes]] = [encodeField(kid), encodeField(counter)];
   return joined([(high << 4) | low], kidBytes, counterBytes);
 }
 

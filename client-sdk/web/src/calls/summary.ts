@@ -37,14 +37,14 @@ export const beginsCall = ({ header, text }: Entry): boolean =>
   (header.holds & HOLDS_CALL) !== 0 && (!header.cipher || text === CALL_TEXT);
 
 /** Converts the protocol's state of a call into a `CallSummary`. `own` is this user's `RingAnswer`. */
-export const summaryOf = (told?: CallValue, own = 0): CallSummary => ({
-  camera: told?.camera ?? false,
-  answeredAt: Number(told?.answeredMs ?? 0),
-  endedAt: Number(told?.endedMs ?? 0),
-  people: told?.people ?? 0,
-  declined: told?.declined ?? false,
-  ...(told?.busy && { busy: true }),
-  ...(told?.failed && { failed: true }),
+export const summaryOf = (value?: CallValue, own = 0): CallSummary => ({
+  camera: value?.camera ?? false,
+  answeredAt: Number(value?.answeredMs ?? 0),
+  endedAt: Number(value?.endedMs ?? 0),
+  people: value?.people ?? 0,
+  declined: value?.declined ?? false,
+  ...(value?.busy && { busy: true }),
+  ...(value?.failed && { failed: true }),
   own: ANSWERS[own],
 });
 

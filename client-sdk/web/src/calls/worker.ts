@@ -21,15 +21,15 @@ interface Transformer {
 /** The shortest time between two requests for a newer key. */
 const ASK_MS = 2_000;
 
-const tell = (news: WorkerNews): void => postMessage(news);
+const notifyPage = (news: WorkerNews): void => postMessage(news);
 let askedAt = -Infinity;
 const frames = new Frames(() => {
   if (performance.now() - askedAt < ASK_MS) return;
   askedAt = performance.now();
-  tell("lacksKey");
+  notifyPage("lacksKey");
 });
 
-function changeOf(transformer: Transformer): (frame: Bytes) => Promise<Bytes | undefined> {
+function frameTransformOf(transformer: Transformer): (frame: Bytes) => Promise<Bytes | undefined> {
   const { purpose } = transformer.options;
   if (purpose !== "voice" && purpose !== "picture") return (frame) => frames.seal(purpose, frame);
   let lastKid: bigint | undefined;
@@ -48,7 +48,7 @@ addEventListener("message", ({ data }: MessageEvent<CallKey>) => frames.take(dat
 
 addEventListener("rtctransform", (event) => {
   const { transformer } = event as unknown as { transformer: Transformer };
-  const change = changeOf(transformer);
+  const change = frameTransformOf(transformer);
   const stream = new TransformStream<Frame, Frame>({
     async transform(frame, next) {
       const changed = await change(new Uint8Array(frame.data));
@@ -64,4 +64,4 @@ addEventListener("rtctransform", (event) => {
     .catch(() => {});
 });
 
-tell("ready");
+notifyPage("ready");

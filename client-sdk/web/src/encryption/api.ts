@@ -32,7 +32,7 @@ import type {
   Safety,
 } from "./types.ts";
 
-function encrypted(group: string): string {
+function requireEncrypted(group: string): string {
   if (!isEncrypted(groupIdBytes(group))) throw refusalError(Code.Invalid, "this conversation is not encrypted");
   return group;
 }
@@ -206,7 +206,7 @@ export class Api extends Emitter<EncryptionEvents> implements Encryption {
 
   async hasKeys(user: string): Promise<boolean> {
     await this.#device.refreshOnce();
-    return this.#device.meet(userIdBytes(user));
+    return this.#device.fetchKeysOf(userIdBytes(user));
   }
 
   async safetyNumber(user: string): Promise<Safety | undefined> {
@@ -226,16 +226,18 @@ export class Api extends Emitter<EncryptionEvents> implements Encryption {
   }
 
   async status(group: string): Promise<ConversationKeys> {
-    return this.#context.host.session() === undefined ? this.lastStatus(group) : this.#trees.update(encrypted(group));
+    return this.#context.host.session() === undefined
+      ? this.lastStatus(group)
+      : this.#trees.update(requireEncrypted(group));
   }
 
   async lastStatus(group: string): Promise<ConversationKeys> {
-    return this.#trees.lastStatus(encrypted(group));
+    return this.#trees.lastStatus(requireEncrypted(group));
   }
 
   async add(group: string, people: readonly Newcomer[]): Promise<Addition[]> {
     // Await nothing before `#chosen.add`, so that a message that is sent after this call waits for the additions.
-    encrypted(group);
+    requireEncrypted(group);
     if (this.state !== "ready") throw noKeys();
     try {
       const results = await this.#chosen.add(group, people);
@@ -249,7 +251,7 @@ export class Api extends Emitter<EncryptionEvents> implements Encryption {
 
   async letIn(group: string, users: readonly string[]): Promise<void> {
     const people = users.map((user) => ({ user }));
-    await this.#chosen.note(group, await this.#chosen.withJoins(encrypted(group), people));
+    await this.#chosen.note(group, await this.#chosen.withJoins(requireEncrypted(group), people));
     const { readers } = await this.#trees.update(group, { letIn: users });
     const outsiders = users.filter((user) => !readers.includes(user));
     if (outsiders.length === 0) return;
@@ -258,14 +260,14 @@ export class Api extends Emitter<EncryptionEvents> implements Encryption {
   }
 
   async restart(group: string): Promise<void> {
-    checkAccess(await this.#trees.update(encrypted(group), { restart: true }));
+    checkAccess(await this.#trees.update(requireEncrypted(group), { restart: true }));
   }
 
   async openNotification(group: string, { header, body, copy }: PushedMessage): Promise<Message | undefined> {
     try {
-      if (copy) await this.#keyring.take(encrypted(group), fromBinary(OwnKeyCopySchema, base64Decode(copy)));
+      if (copy) await this.#keyring.take(requireEncrypted(group), fromBinary(OwnKeyCopySchema, base64Decode(copy)));
       const sealed = create(SealedEntrySchema, { header: base64Decode(header), body: base64Decode(body) });
-      await this.#opener.open(encrypted(group), [sealed]);
+      await this.#opener.open(requireEncrypted(group), [sealed]);
       const entry = readEntry(sealed);
       return isFromReader(entry) ? messageOf(entry) : undefined;
     } catch {

@@ -16,13 +16,13 @@ import { checkAccess, type Trees } from "./trees.ts";
  * Interval at which a call asks the home for a newer key. It must poll, because a push can be lost, and a group that is
  * not open gets no pushes.
  */
-const LOOK_MS = 5_000;
+const KEY_POLL_MS = 5_000;
 /**
  * After a member leaves, a call waits a random time of up to this much per member, so that the devices do not all rekey
  * at once.
  */
 const REKEY_MS_EACH = 20;
-const WORKER_MS = 20_000;
+const WORKER_START_MS = 20_000;
 
 /** SFrame's base key for the call of this message. */
 export function baseKeyOf(groupKey: Uint8Array, group: string, seq: number): Uint8Array {
@@ -72,7 +72,7 @@ export class KeyWatch {
   /** The number of the oldest key that may be used for sending, as the home said last. */
   #oldest = 0;
   /** Whether a fetch of the key is under way, and whether the key must be checked `again` after it. */
-  #taking: { again: boolean } | undefined;
+  #fetching: { again: boolean } | undefined;
   /**
    * Whether the key must be verified again, because of a change that the home does not show, such as in the trust in a
    * contact.
@@ -85,24 +85,24 @@ export class KeyWatch {
     this.group = group;
     this.#seq = seq;
     this.#hooks = hooks;
-    this.#run("take", 0, () => this.#take());
-    this.look(LOOK_MS);
+    this.#schedule("take", 0, () => this.#fetchKey());
+    this.poll(KEY_POLL_MS);
   }
 
   /** Asks the home whether there is a newer key. */
-  look(afterMs = 0): void {
-    this.#run("check", afterMs, async () => {
-      this.look(LOOK_MS);
+  poll(afterMs = 0): void {
+    this.#schedule("check", afterMs, async () => {
+      this.poll(KEY_POLL_MS);
       const { value: home } = await readGroupKeys(this.#context, this.group);
       if (home === undefined) return;
       const isLeaving = home.leaving.length > 0;
       this.#oldest = Number(home.oldest);
       // An outdated or missing key says nothing against the one that a fetch is about to bring.
-      if (isLeaving) this.#refuse();
+      if (isLeaving) this.#markKeyUnfit();
       else if (this.#oldest > (this.#key?.number ?? 0)) this.#stopSending();
       if (this.#sends && !this.#isDoubted && home.check === this.#key?.check) return;
       const most = isLeaving ? REKEY_MS_EACH * home.holders.length : 0;
-      this.#run("take", (this.#context.host.options.random ?? Math.random)() * most, () => this.#take());
+      this.#schedule("take", (this.#context.host.options.random ?? Math.random)() * most, () => this.#fetchKey());
     });
   }
 
@@ -112,8 +112,8 @@ export class KeyWatch {
    */
   changed(isUnfit: boolean): void {
     this.#isDoubted = true;
-    if (isUnfit) this.#refuse();
-    this.look();
+    if (isUnfit) this.#markKeyUnfit();
+    this.poll();
   }
 
   /**
@@ -128,27 +128,27 @@ export class KeyWatch {
     this.isStopped = true;
   }
 
-  #refuse(): void {
+  #markKeyUnfit(): void {
     this.#refusals++;
     this.#stopSending();
   }
 
   #stopSending(): void {
     this.#sends = false;
-    this.#tell();
+    this.#publishKey();
   }
 
   /**
    * Fetches the key, unless a fetch is under way. Fetches share the conversation's lock, so on a slow device each
    * further one would delay the first.
    */
-  async #take(): Promise<void> {
-    if (this.#taking !== undefined) {
-      this.#taking.again = true;
+  async #fetchKey(): Promise<void> {
+    if (this.#fetching !== undefined) {
+      this.#fetching.again = true;
       return;
     }
     const [taking, refusals] = [{ again: false }, this.#refusals];
-    this.#taking = taking;
+    this.#fetching = taking;
     this.#isDoubted = false;
     try {
       await updateOrRefuse(this.#trees, this.group);
@@ -157,27 +157,27 @@ export class KeyWatch {
       this.#isDoubted = true;
       throw error;
     } finally {
-      this.#taking = undefined;
+      this.#fetching = undefined;
     }
     this.#sends = refusals === this.#refusals && this.#key.number >= this.#oldest;
-    this.#tell();
-    if (taking.again) this.look();
+    this.#publishKey();
+    if (taking.again) this.poll();
   }
 
-  #tell(): void {
+  #publishKey(): void {
     if (this.#key === undefined || this.isStopped) return;
     const { number, key } = this.#key;
     this.#hooks.key({ number, baseKey: baseKeyOf(key, this.group, this.#seq), sends: this.#sends });
   }
 
-  #run(what: string, ms: number, work: () => Promise<void>): void {
+  #schedule(what: string, ms: number, work: () => Promise<void>): void {
     this.#context.timers.run(`${what} the key of call ${this.#id}`, ms, async () => {
       try {
         if (!this.isStopped) await work();
       } catch (thrown) {
         const error = asError(thrown);
         if (canSucceedLater(error)) throw error;
-        this.#refuse();
+        this.#markKeyUnfit();
         if (!this.isStopped) this.#hooks.failed(error);
       }
     });
@@ -206,7 +206,7 @@ export class CallKeys {
       if (worker === undefined) return resolve(false);
       worker.onmessage = () => resolve(true);
       worker.onerror = () => resolve(false);
-      setTimeout(resolve, WORKER_MS, false);
+      setTimeout(resolve, WORKER_START_MS, false);
     });
     if (worker !== undefined && hasStarted) return worker;
     worker?.terminate();

@@ -9,8 +9,8 @@ import type { SealedEntry } from "../gen/folkmoot/v1/entry_pb.ts";
 import { randomBytes } from "../ids.ts";
 import { nameOf, type Vault } from "./vault.ts";
 
-const IV = 12;
-const KEY = 32;
+const IV_BYTES = 12;
+const KEY_BYTES = 32;
 /** Maximum size of a record, in bytes. A larger page is not cached, and is checked each time. */
 const RECORD_MAX = 262_144;
 const LABEL = "folkmoot v1 checked page";
@@ -60,7 +60,7 @@ function decode(record: ArrayBuffer): Results {
     const [length, keepMs = 0] = numbers[at] ?? [];
     if (length === undefined) return undefined;
     const content = part.subarray(part.length - length);
-    return { key: part.slice(0, KEY), proof: part.subarray(KEY), content, keepMs };
+    return { key: part.slice(0, KEY_BYTES), proof: part.subarray(KEY_BYTES), content, keepMs };
   });
 }
 
@@ -84,7 +84,9 @@ export class CheckedPage {
     try {
       const [key, record] = await Promise.all([this.#key, this.#vault.get(this.#name)]);
       if (record === undefined) return [];
-      return decode(await crypto.subtle.decrypt({ name: "AES-GCM", iv: record.slice(0, IV) }, key, record.slice(IV)));
+      return decode(
+        await crypto.subtle.decrypt({ name: "AES-GCM", iv: record.slice(0, IV_BYTES) }, key, record.slice(IV_BYTES)),
+      );
     } catch {
       return [];
     }
@@ -92,7 +94,7 @@ export class CheckedPage {
 
   async write(results: Results): Promise<void> {
     if (results.reduce((sum, one) => sum + (one?.proof.length ?? 0), 0) > RECORD_MAX) return;
-    const iv = randomBytes(IV) as Uint8Array<ArrayBuffer>;
+    const iv = randomBytes(IV_BYTES) as Uint8Array<ArrayBuffer>;
     const sealed = await crypto.subtle.encrypt({ name: "AES-GCM", iv }, await this.#key, encode(results));
     await this.#vault.set(this.#name, concatBytes(iv, new Uint8Array(sealed)));
   }

@@ -15,7 +15,7 @@ import { groupIdBytes, hex, newClientMsgId, sameBytes, userIdBytes, userIdText }
 import { ask, type Context, needSession, readGroupKeys } from "./host.ts";
 import type { Addition, ConversationKeys, Newcomer } from "./types.ts";
 
-const NAME = "group.chosen";
+const CHOICES_RECORD = "group.chosen";
 /** Maximum number of choices in all conversations together. Beyond it, the oldest are dropped. */
 const CHOICES_MAX = 2_000;
 /** How long a choice is kept: as long as an invitation. */
@@ -51,7 +51,7 @@ export interface Choice {
    * the approval is for a join that this device's user causes.
    */
   readonly join?: number | undefined;
-  /** No update of the keys has tried to let the user in yet. */
+  /** Whether the user still waits for the first update of the keys that tries to let them in. */
   readonly isDue: boolean;
 }
 
@@ -73,7 +73,7 @@ export class Chosen {
   }
 
   async all(): Promise<Choice[]> {
-    const { choices = [] } = await this.#context.vault.getJson<{ choices: Choice[] }>(NAME);
+    const { choices = [] } = await this.#context.vault.getJson<{ choices: Choice[] }>(CHOICES_RECORD);
     return choices.filter(({ at }) => Math.abs(Date.now() - at) < KEPT_MS);
   }
 
@@ -211,10 +211,10 @@ export class Chosen {
 
   #change(change: (all: Choice[]) => Choice[]): Promise<void> {
     const { vault } = this.#context;
-    return vault.alone(NAME, async () => {
+    return vault.alone(CHOICES_RECORD, async () => {
       const before = await this.all();
       const choices = change(before).slice(-CHOICES_MAX);
-      if (JSON.stringify(choices) !== JSON.stringify(before)) await vault.setJson(NAME, { choices });
+      if (JSON.stringify(choices) !== JSON.stringify(before)) await vault.setJson(CHOICES_RECORD, { choices });
     });
   }
 }

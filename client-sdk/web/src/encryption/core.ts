@@ -4,7 +4,7 @@ import { asError, closedError, encryptionError } from "../errors.ts";
 import type { EncryptionModule, KeysPort } from "./types.ts";
 
 /** The error codes that are temporary, because they do not mean that the input is wrong. */
-const PASSING = ["refresh_first", "not_ready", "no_keys", "crashed"];
+const TEMPORARY_CODES = ["refresh_first", "not_ready", "no_keys", "crashed"];
 
 export class Core {
   readonly #load: () => Promise<EncryptionModule>;
@@ -29,7 +29,8 @@ export class Core {
       return (await port.call(name, input)) as ReturnType<Keys[N]>;
     } catch (error) {
       const [{ code }, { message }] = [error as { code?: unknown }, asError(error)];
-      if (port !== undefined && typeof code === "string") throw encryptionError(code, message, PASSING.includes(code));
+      if (port !== undefined && typeof code === "string")
+        throw encryptionError(code, message, TEMPORARY_CODES.includes(code));
       if (this.#isClosed) throw closedError();
       if (this.#port === starting) this.#stop();
       throw encryptionError("not_loaded", `cannot run the encryption: ${message}`, true);

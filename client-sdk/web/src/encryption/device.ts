@@ -15,12 +15,12 @@ import { ask, type Context, needSession } from "./host.ts";
 import { backOff, backOffMs } from "./timers.ts";
 import type { EncryptionState, KeyDevice } from "./types.ts";
 
-const OWN = "device";
-const NOTES = "device.notes";
+const KEYS_RECORD = "device";
+const NOTES_RECORD = "device.notes";
 /** Maximum number of attempts to write the user's list of devices. Another device may write first. */
 const WRITE_TRIES = 8;
 /** Maximum number of devices of one user. The WebAssembly module and the servers have the same limit. */
-const DEVICES_MOST = 10;
+const DEVICES_MAX = 10;
 const USERS_AT_ONCE = 200;
 
 /** What this device stores beside its keys, as JSON. 64-bit numbers are decimal strings. */
@@ -66,7 +66,7 @@ export class Device {
   /** This device's keys, as last read from or written to the vault. */
   #own: Uint8Array | undefined;
   #status: Status | undefined;
-  #answer: OwnKeys | undefined;
+  #latestRows: OwnKeys | undefined;
   #loading: Promise<void> | undefined;
   #refreshed: { readonly session: Session; readonly done: Promise<unknown> } | undefined;
   #isTiedToSession = false;
@@ -80,7 +80,7 @@ export class Device {
     this.#context = context;
     this.#changed = changed;
     const { keys, store } = context.host.options;
-    if (keys === undefined) store?.holdSecret(OWN, () => this.#own);
+    if (keys === undefined) store?.holdSecret(KEYS_RECORD, () => this.#own);
   }
 
   /** The user's id. It is also known without a connection, once the device has had keys. */
@@ -88,6 +88,7 @@ export class Device {
     return this.#context.host.session()?.welcome.user ?? userIdBytes(this.notes.user ?? "");
   }
 
+  /** A text that changes when the user's devices change, so that each conversation needs a rekey. */
   get generation(): string {
     return `${this.#status?.generation}`;
   }
@@ -103,7 +104,7 @@ export class Device {
       name,
       isThis: id === this.#context.host.device(),
       isNew: this.notes.newDevices?.includes(`${id}`) ?? false,
-      session: this.#answer?.devices?.devices.find(({ device }) => device === id)?.session || undefined,
+      session: this.#latestRows?.devices?.devices.find(({ device }) => device === id)?.session || undefined,
       renewedAt: renewedMs,
     }));
   }
@@ -113,8 +114,8 @@ export class Device {
    * cannot open the signed list.
    */
   get isFull(): boolean {
-    const listed = this.#answer?.devices?.devices ?? [];
-    return listed.filter(({ device }) => device !== this.#context.host.device()).length >= DEVICES_MOST;
+    const listed = this.#latestRows?.devices?.devices ?? [];
+    return listed.filter(({ device }) => device !== this.#context.host.device()).length >= DEVICES_MAX;
   }
 
   get about(): About {
@@ -127,16 +128,18 @@ export class Device {
   }
 
   async storedId(): Promise<bigint | undefined> {
-    const { device } = await this.#context.vault.getJson<Notes>(NOTES);
+    const { device } = await this.#context.vault.getJson<Notes>(NOTES_RECORD);
     return device === undefined ? undefined : BigInt(device);
   }
 
   /** Reads the stored keys, once. It needs no connection. */
   load(): Promise<void> {
-    this.#loading ??= this.#watched(() => this.#context.vault.alone(OWN, () => this.#load())).catch((error) => {
-      this.#loading = undefined;
-      throw error;
-    });
+    this.#loading ??= this.#recordingProblem(() => this.#context.vault.alone(KEYS_RECORD, () => this.#load())).catch(
+      (error) => {
+        this.#loading = undefined;
+        throw error;
+      },
+    );
     return this.#loading;
   }
 
@@ -152,10 +155,10 @@ export class Device {
   async change<T extends { readonly own: Uint8Array }>(call: (own: Uint8Array) => Promise<T>): Promise<T> {
     const { vault } = this.#context;
     await this.load();
-    return vault.alone(OWN, async () => {
-      const stored = await vault.get(OWN);
+    return vault.alone(KEYS_RECORD, async () => {
+      const stored = await vault.get(KEYS_RECORD);
       const result = await call(stored ?? this.#own ?? (await this.#create()));
-      if (stored === undefined || !sameBytes(stored, result.own)) await vault.set(OWN, result.own);
+      if (stored === undefined || !sameBytes(stored, result.own)) await vault.set(KEYS_RECORD, result.own);
       this.#own = result.own;
       return result;
     });
@@ -170,12 +173,13 @@ export class Device {
     return value;
   }
 
+  /** Changes the stored `Notes` under their lock. */
   async note(change: (notes: Partial<Notes>) => Partial<Notes>): Promise<void> {
     const { vault } = this.#context;
-    await vault.alone(NOTES, async () => {
-      const stored = await vault.getJson<Notes>(NOTES);
+    await vault.alone(NOTES_RECORD, async () => {
+      const stored = await vault.getJson<Notes>(NOTES_RECORD);
       const notes = { ...stored, ...change(stored) };
-      if (JSON.stringify(notes) !== JSON.stringify(stored)) await vault.setJson(NOTES, notes);
+      if (JSON.stringify(notes) !== JSON.stringify(stored)) await vault.setJson(NOTES_RECORD, notes);
       this.notes = notes;
     });
   }
@@ -206,12 +210,13 @@ export class Device {
     const session = needSession(this.#context);
     if (this.#refreshed?.session !== session) this.#refreshed = { session, done: this.refresh() };
     await this.#refreshed.done.catch((error) => {
-      this.doubt();
+      this.invalidate();
       throw error;
     });
   }
 
-  doubt(): void {
+  /** Makes the next `refreshOnce` ask the node, because the rows may have changed. */
+  invalidate(): void {
     this.#refreshed = undefined;
     this.#isWelcomeCurrent = false;
   }
@@ -230,7 +235,7 @@ export class Device {
         own,
         ...(await make({ own, rows: rowsOf(current), about: this.about })),
       }));
-      await this.#take(await this.#send(made.write, current, made.handover));
+      await this.#applyRows(await this.#writeRows(made.write, current, made.handover));
       return made;
     });
   }
@@ -255,7 +260,7 @@ export class Device {
    * Fetches and records the current keys of a user. Returns whether the user has keys, and so can join an encrypted
    * conversation.
    */
-  async meet(user: Uint8Array): Promise<boolean> {
+  async fetchKeysOf(user: Uint8Array): Promise<boolean> {
     const [{ signed }] = (await this.#context.timers.unlessSlow(userIdText(user), () => this.lists([user]))) as [
       Listed,
     ];
@@ -268,19 +273,19 @@ export class Device {
 
   async #load(): Promise<void> {
     const { vault, core, log } = this.#context;
-    const [own, notes] = await Promise.all([vault.get(OWN), vault.getJson<Notes>(NOTES)]);
+    const [own, notes] = await Promise.all([vault.get(KEYS_RECORD), vault.getJson<Notes>(NOTES_RECORD)]);
     this.notes = notes;
     if (own === undefined) return;
     this.#status = await core.call("status", { own }).catch(ifRefused);
     if (this.#status === undefined) {
       log("the stored keys are damaged");
-      await vault.set(`${OWN}.damaged`, own); // a newer version may have written them
-      await vault.set(OWN, undefined);
+      await vault.set(`${KEYS_RECORD}.damaged`, own); // a newer version may have written them
+      await vault.set(KEYS_RECORD, undefined);
       return;
     }
     this.#own = own;
     const { standing } = this.#status;
-    if (standing === "ready" || standing === "ended") this.#show(standing);
+    if (standing === "ready" || standing === "ended") this.#setState(standing);
   }
 
   async #create(): Promise<Uint8Array> {
@@ -313,14 +318,14 @@ export class Device {
   }
 
   #readRows(fromWelcome?: OwnKeys): Promise<OwnKeys> {
-    return this.#watched(async () => {
+    return this.#recordingProblem(async () => {
       await this.#checkOwner();
       let answer = this.#isWelcomeCurrent ? fromWelcome : undefined;
       answer ??= await ask(this.#context, { case: "getOwnKeys", value: {} }, "ownKeys");
-      const repair = await this.#take(answer);
+      const repair = await this.#applyRows(answer);
       if (repair !== undefined) {
-        answer = await this.#send(repair, answer);
-        await this.#take(answer);
+        answer = await this.#writeRows(repair, answer);
+        await this.#applyRows(answer);
       }
       return this.#tieToSession(answer);
     });
@@ -336,9 +341,9 @@ export class Device {
     const { devices, ownKeys } = answer;
     const value = create(SetDevicesSchema, { replaces: devices?.change, devices, ownKeys });
     const tied = await ask(this.#context, { case: "setDevices", value }, "ownKeys").catch(() => answer);
-    this.#answer =
+    this.#latestRows =
       sameBytes(rowsOf(tied).signed, rowsOf(answer).signed) && sameBytes(tied.ownKeys, ownKeys) ? tied : answer;
-    return this.#answer;
+    return this.#latestRows;
   }
 
   #checkOwner(): Promise<void> {
@@ -352,7 +357,7 @@ export class Device {
     });
   }
 
-  async #send(write: Write, current: OwnKeys, handover?: Handover): Promise<OwnKeys> {
+  async #writeRows(write: Write, current: OwnKeys, handover?: Handover): Promise<OwnKeys> {
     const { rows, identityKey, history, devices: ids } = write;
     const devices = {
       signed: rows.signed,
@@ -375,7 +380,7 @@ export class Device {
    * Updates this device's keys and state from the node's rows. Returns a write that repairs the rows if they lack
    * something.
    */
-  async #take(answer: OwnKeys): Promise<Write | undefined> {
+  async #applyRows(answer: OwnKeys): Promise<Write | undefined> {
     const { core, vault } = this.#context;
     const { own, value } = await this.change(async (own) => {
       const refresh = (rows: Rows) => core.call("refresh", { own, rows, about: this.about });
@@ -405,15 +410,15 @@ export class Device {
       return result;
     });
     if (value.standing === "ready") await this.#takeHandover(own, answer);
-    this.#answer = answer;
+    this.#latestRows = answer;
     this.#status = await core.call("status", { own });
     const standing = value.standing === "noKeys" && rowsOf(answer).signed.length > 0 ? "locked" : value.standing;
     const hadKeys = this.#markKeys(standing);
     const whyLocked = this.notes.wasReady ? "ended" : hadKeys ? "forgotten" : "locked";
-    this.#show(standing === "noKeys" ? "none" : standing === "locked" ? whyLocked : standing);
+    this.#setState(standing === "noKeys" ? "none" : standing === "locked" ? whyLocked : standing);
     if (standing === "ended") {
       await vault.deleteConversations();
-      await vault.set(`${OWN}.damaged`, undefined);
+      await vault.set(`${KEYS_RECORD}.damaged`, undefined);
     }
     return value.write;
   }
@@ -443,10 +448,10 @@ export class Device {
     } catch {
       // The browser denies access to this storage.
     }
-    return this.#answer?.devices?.devices.some(({ device }) => device === host.device()) ?? false;
+    return this.#latestRows?.devices?.devices.some(({ device }) => device === host.device()) ?? false;
   }
 
-  #show(state: EncryptionState): void {
+  #setState(state: EncryptionState): void {
     const before = this.state;
     this.state = state;
     this.problem = undefined;
@@ -455,7 +460,7 @@ export class Device {
     this.#changed(before);
   }
 
-  async #watched<T>(work: () => Promise<T>): Promise<T> {
+  async #recordingProblem<T>(work: () => Promise<T>): Promise<T> {
     try {
       return await work();
     } catch (thrown) {

@@ -17,7 +17,7 @@ import { Opener } from "./opener.ts";
 import { Outbound } from "./outbound.ts";
 import { Readers } from "./readers.ts";
 import { Sweep } from "./sweep.ts";
-import { askAgainAfter, Timers } from "./timers.ts";
+import { pollInterval, Timers } from "./timers.ts";
 import { Trees } from "./trees.ts";
 import type { EncryptionState } from "./types.ts";
 import { Vault } from "./vault.ts";
@@ -43,7 +43,7 @@ export class Engine {
   readonly #inbound: Inbound;
   readonly #outbound: Outbound;
   /** The device's state and key generation for which the open conversations were last checked. */
-  #seen = "";
+  #checkedFor = "";
 
   constructor(host: EncryptionHost) {
     if (host.options.encryption === undefined) throw noEncryption();
@@ -111,7 +111,7 @@ export class Engine {
   }
 
   /** Handles what a push says about keys, without waiting for earlier pushes to be decrypted. */
-  heard(body: PushBody): void {
+  onPush(body: PushBody): void {
     if (body.case === "tentative") this.#outbound.settled(groupIdText(body.value.group), body.value.settled);
     if (body.case === "bump") this.#sweep.bumped(groupIdText(body.value.group));
     if (body.case === "bump" && body.value.head !== undefined && isEncrypted(body.value.group))
@@ -120,7 +120,7 @@ export class Engine {
     const group = groupIdText(body.value.group);
     this.#trees.changed(group);
     if (!isSelfGroup(group)) return;
-    this.device.doubt();
+    this.device.invalidate();
     this.#trees.allChanged();
     this.#refreshAfter(0);
   }
@@ -187,12 +187,12 @@ export class Engine {
   #refreshAfter(ms: number): void {
     this.#context.timers.run("check the devices", ms, async () => {
       if (this.#context.host.session() === undefined) return; // the next session begins again
-      if (ms > 0) this.device.doubt();
+      if (ms > 0) this.device.invalidate();
       try {
         await this.device.refreshOnce();
         this.#sweep.runInBackground();
       } finally {
-        this.#refreshAfter(askAgainAfter(this.device.linkAskedAt));
+        this.#refreshAfter(pollInterval(this.device.linkAskedAt));
       }
     });
   }
@@ -205,13 +205,13 @@ export class Engine {
       this.#inbound.lacksDrafts = false;
       this.#context.host.readLists();
     }
-    if (this.#seen !== `${state} ${generation}`) {
-      this.#seen = `${state} ${generation}`;
+    if (this.#checkedFor !== `${state} ${generation}`) {
+      this.#checkedFor = `${state} ${generation}`;
       this.#opener.retryAll();
       this.#trees.allChanged();
       this.#sweep.runInBackground();
     }
-    if (this.device.linkAskedAt !== undefined) this.#refreshAfter(askAgainAfter(this.device.linkAskedAt));
+    if (this.device.linkAskedAt !== undefined) this.#refreshAfter(pollInterval(this.device.linkAskedAt));
     this.encryption.emit("change", undefined);
   }
 }

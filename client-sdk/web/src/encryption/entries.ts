@@ -10,7 +10,7 @@ import { openings } from "../opened.ts";
 import { ask, type Context } from "./host.ts";
 
 /** The kinds of entries whose body is encrypted. */
-export const WRITTEN: ReadonlySet<Kind> = new Set([Kind.MESSAGE, Kind.ACTION, Kind.EDIT]);
+export const ENCRYPTED_KINDS: ReadonlySet<Kind> = new Set([Kind.MESSAGE, Kind.ACTION, Kind.EDIT]);
 
 export const headerOf = (entry: SealedEntry): EntryHeader => fromBinary(EntryHeaderSchema, entry.header);
 
@@ -25,7 +25,7 @@ export const changesKeys = (entry: SealedEntry): boolean =>
 export const isFromReader = ({ signer }: Entry): boolean => signer !== undefined && signer !== "non_reader";
 
 /** Returns the header fields that a ciphertext is bound to. */
-export function boundOf(group: Uint8Array, sender: Uint8Array, device: bigint, of: Send | EntryHeader): Header {
+export function boundHeaderOf(group: Uint8Array, sender: Uint8Array, device: bigint, of: Send | EntryHeader): Header {
   const { clientMsgId, kind, mentions, mentionsAll, files } = of;
   const seqs = { target: Number(of.target), thread: Number(of.thread), replyTo: Number(of.replyTo) };
   return { group, sender, device, clientMsgId, kind, mentions, mentionsAll, files, ...seqs };

@@ -8,10 +8,10 @@ import { encryptionError, protocolError } from "../errors.ts";
 import { splitSecret, withSecret } from "../file_secret.ts";
 import { randomBytes, sameBytes } from "../ids.ts";
 import { MEDIA_KEY_MS } from "../limits.ts";
-import { withoutPlaces } from "./places.ts";
+import { withoutLocation } from "./places.ts";
 
-const PIECE = 65_536;
-const TAG = 16;
+const PIECE_BYTES = 65_536;
+const TAG_BYTES = 16;
 /** Maximum number of pieces that are processed at once. */
 const BATCH = 64;
 const PREVIEW_PIXELS = 640;
@@ -38,7 +38,7 @@ export async function transform(
   file: Blob,
 ): Promise<[Blob, Uint8Array]> {
   const key = await crypto.subtle.importKey("raw", secret as BufferSource, "AES-GCM", false, [way]);
-  const size = way === "encrypt" ? PIECE : PIECE + TAG;
+  const size = way === "encrypt" ? PIECE_BYTES : PIECE_BYTES + TAG_BYTES;
   const count = Math.max(1, Math.ceil(file.size / size));
   const hashes = new Uint8Array(32 * count);
   const parts: Blob[] = [];
@@ -83,7 +83,7 @@ async function measure(file: Blob): Promise<{ width?: number; height?: number; p
 
 export async function sealFile(original: Blob, name: string, claimedType: string): Promise<SealedFile> {
   const type = claimedType.split(";")[0] || "application/octet-stream";
-  const plain = await withoutPlaces(original);
+  const plain = await withoutLocation(original);
   const key = randomBytes(32);
   const [file, hash] = await transform("encrypt", key, plain);
   const { width, height, preview } = (await (type.startsWith("image/") ? measure(plain) : undefined)) ?? {};

@@ -10,7 +10,7 @@ import { groupIdBytes, hex, PLACED_LEN } from "../ids.ts";
 import { ifRefused } from "./core.ts";
 import type { Context } from "./host.ts";
 
-const NAME = "group.handover";
+const HANDOVER_RECORD = "group.handover";
 const PAIR_LEN = 2 * PLACED_LEN;
 /**
  * Number of (group, user) pairs in a handover, which fill half of the row of devices. A shorter list is padded to this
@@ -58,10 +58,10 @@ export async function takeHandover(context: Context, own: Uint8Array, tag: strin
     const group = hex(pair.subarray(0, PLACED_LEN));
     groups[group] = [...(groups[group] ?? []), hex(pair.subarray(PLACED_LEN))];
   }
-  await context.vault.setJson(NAME, groups);
+  await context.vault.setJson(HANDOVER_RECORD, groups);
 }
 
 /** Returns the ids, in hexadecimal, of the group's readers that were handed over when this device was linked. */
 export async function handedReaders({ vault }: Context, group: string): Promise<readonly string[]> {
-  return (await vault.getJson<Record<string, string[]>>(NAME))[hex(groupIdBytes(group))] ?? [];
+  return (await vault.getJson<Record<string, string[]>>(HANDOVER_RECORD))[hex(groupIdBytes(group))] ?? [];
 }

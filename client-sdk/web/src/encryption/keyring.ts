@@ -13,12 +13,12 @@ import type { Device } from "./device.ts";
 import { ask, type Context } from "./host.ts";
 import { nameOf } from "./vault.ts";
 
-const KEYS_OF_GROUP = 1_000;
+const KEYS_PER_GROUP = 1_000;
 const GROUPS_IN_MEMORY = 200;
 const COPIES_PAGE = 50;
 
-/** A key, or why there is none. */
-export type Found = Uint8Array | "key_pending" | "before_keys" | "bad_key";
+/** A group key, or the reason why this device does not have it. */
+export type KeyLookup = Uint8Array | "key_pending" | "before_keys" | "bad_key";
 
 export function keyCheck(key: Uint8Array): bigint {
   const hash = sha256.create().update(new TextEncoder().encode("folkmoot v1 key check")).update(key).digest();
@@ -40,13 +40,13 @@ export async function readCopies(context: Context, group: string, from: number, 
 export class Keyring {
   readonly #context: Context;
   readonly #device: Device;
-  readonly #sawSpentKey: (group: string) => void;
+  readonly #sawExposedKey: (group: string) => void;
   /** The keys in hexadecimal, by group and key number. */
   readonly #groups = new Map<string, Promise<Map<number, string>>>();
 
-  /** `sawSpentKey` is called for a copy of a group key that an ended device could decrypt too. */
-  constructor(context: Context, device: Device, sawSpentKey: (group: string) => void) {
-    this.#sawSpentKey = sawSpentKey;
+  /** `sawExposedKey` is called for a copy of a group key that an ended device could decrypt too. */
+  constructor(context: Context, device: Device, sawExposedKey: (group: string) => void) {
+    this.#sawExposedKey = sawExposedKey;
     this.#context = context;
     this.#device = device;
   }
@@ -55,9 +55,9 @@ export class Keyring {
    * Returns the group keys with these numbers, and fetches the missing ones from the node. If `isDoubted`, it fetches
    * even the cached ones: after a restored backup, a number can have another key.
    */
-  async find(group: string, numbers: readonly number[], isDoubted: boolean): Promise<Map<number, Found>> {
+  async find(group: string, numbers: readonly number[], isDoubted: boolean): Promise<Map<number, KeyLookup>> {
     const known = await this.#keysOf(group);
-    const found = new Map<number, Found>();
+    const found = new Map<number, KeyLookup>();
     for (const number of isDoubted ? [] : numbers) {
       const key = known.get(number);
       if (key !== undefined) found.set(number, hexToBytes(key));
@@ -98,12 +98,12 @@ export class Keyring {
   }
 
   /** Caches and stores group keys. Returns whether any of them is new. */
-  async keep(group: string, keys: Iterable<[number, Found]>): Promise<boolean> {
+  async keep(group: string, keys: Iterable<[number, KeyLookup]>): Promise<boolean> {
     const known = await this.#keysOf(group);
     let isNew = false;
     for (const [number, key] of keys) {
       if (typeof key === "string" || known.get(number) === hex(key)) continue;
-      remember(known, number, hex(key), KEYS_OF_GROUP);
+      remember(known, number, hex(key), KEYS_PER_GROUP);
       isNew = true;
     }
     if (!isNew) return false;
@@ -111,7 +111,8 @@ export class Keyring {
     const name = nameOf(group, "keys");
     const store = async (): Promise<void> => {
       const all = new Map([...(await this.#stored(group)), ...known]); // another tab may have added some
-      if (this.#device.state === "ready") await vault.setJson(name, Object.fromEntries([...all].slice(-KEYS_OF_GROUP)));
+      if (this.#device.state === "ready")
+        await vault.setJson(name, Object.fromEntries([...all].slice(-KEYS_PER_GROUP)));
     };
     vault.alone(name, store).catch(() => {});
     return true;
@@ -132,12 +133,12 @@ export class Keyring {
     return new Map(stored.flatMap(([number, key = ""]) => (/^[0-9a-f]{64}$/.test(key) ? [[Number(number), key]] : [])));
   }
 
-  async #open(group: string, { number, copy, check, history }: OwnKeyCopy): Promise<Found> {
+  async #open(group: string, { number, copy, check, history }: OwnKeyCopy): Promise<KeyLookup> {
     const { core } = this.#context;
     const input = { group: groupIdBytes(group), number: Number(number), copy };
     const key = await core.call("openCopy", { ...input, own: await this.#device.own() }).catch(ifRefused);
     if (key === undefined) return "before_keys";
-    if (history < this.#device.history) this.#sawSpentKey(group);
+    if (history < this.#device.history) this.#sawExposedKey(group);
     return keyCheck(key) === check ? key : "bad_key";
   }
 }

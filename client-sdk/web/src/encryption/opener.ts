@@ -10,7 +10,7 @@ import { HOLDS_POLL } from "../limits.ts";
 import { openings, type Signer, type Unreadable, unreadable } from "../opened.ts";
 import { type Checked, CheckedPage } from "./checked_page.ts";
 import type { Device } from "./device.ts";
-import { boundOf, fetchEntries, headerOf, WRITTEN } from "./entries.ts";
+import { boundHeaderOf, ENCRYPTED_KINDS, fetchEntries, headerOf } from "./entries.ts";
 import { ask, type Context } from "./host.ts";
 import type { Keyring } from "./keyring.ts";
 import type { Readers } from "./readers.ts";
@@ -27,7 +27,7 @@ const RETRY_MS = 1_000;
 
 type Reason = Unreadable["reason"];
 
-const COUNTED: readonly [Reason, UnreadableReason][] = [
+const REPORTED_REASONS: readonly [Reason, UnreadableReason][] = [
   ["bad_key", UnreadableReason.NO_KEY],
   ["damaged", UnreadableReason.DAMAGED],
   ["forged", UnreadableReason.SIGNATURE],
@@ -82,10 +82,10 @@ export class Opener {
   readonly #sawLeaves: (group: string, leaves: readonly EntryHeader[]) => Promise<void>;
   /** The decrypted messages, by group and seq. */
   readonly #known = new Map<string, KnownMessage>();
-  readonly #counted = new Map<string, true>();
+  readonly #reported = new Map<string, true>();
   /** The senders whose lists of devices were fetched since the client started. */
-  readonly #met = new Map<string, true>();
-  readonly #samples = new Map<string, Map<string, SealedEntry>>();
+  readonly #fetchedSenders = new Map<string, true>();
+  readonly #retrySamples = new Map<string, Map<string, SealedEntry>>();
 
   constructor(
     context: Context,
@@ -103,7 +103,7 @@ export class Opener {
 
   /** Decrypts entries. Afterwards `readEntry` returns the text of each, or the reason why it is unreadable. */
   async open(group: string, entries: readonly SealedEntry[]): Promise<void> {
-    this.#retryClosed(group, await this.#open(group, entries));
+    this.#retryUnreadable(group, await this.#open(group, entries));
   }
 
   /**
@@ -115,7 +115,7 @@ export class Opener {
     const page = new CheckedPage(this.#context.vault, own, group, entries);
     const before = await page.read();
     const items = await this.#open(group, entries, before);
-    this.#retryClosed(group, items);
+    this.#retryUnreadable(group, items);
     const checked = new Map(
       items.map(({ entry, key, opened }) => [
         entry,
@@ -148,9 +148,9 @@ export class Opener {
       entries.map((entry) => openings.get(entry)).map((one) => one?.unreadable?.reason ?? one?.signer);
     timers.run(`open ${group}`, ms, async () => {
       if (host.session() === undefined) return; // the next session tries
-      const entries = [...(this.#samples.get(group)?.values() ?? [])];
+      const entries = [...(this.#retrySamples.get(group)?.values() ?? [])];
       const before = reasons(entries);
-      this.#samples.delete(group);
+      this.#retrySamples.delete(group);
       await this.#open(group, entries);
       const after = reasons(entries);
       if (after.some((reason, at) => reason !== before[at] && reason !== "key_pending")) host.gotKeys(group, true);
@@ -167,13 +167,13 @@ export class Opener {
   }
 
   waitsForKey(group: string): boolean {
-    return [...(this.#samples.get(group)?.values() ?? [])].some(
+    return [...(this.#retrySamples.get(group)?.values() ?? [])].some(
       (entry) => openings.get(entry)?.unreadable?.next === "wait",
     );
   }
 
   retryAll(): void {
-    for (const group of this.#samples.keys()) this.retry(group);
+    for (const group of this.#retrySamples.keys()) this.retry(group);
   }
 
   /** Forgets the messages of one group, or of all. */
@@ -181,7 +181,7 @@ export class Opener {
     for (const name of this.#known.keys()) if (name.startsWith(group)) this.#known.delete(name);
   }
 
-  #retryClosed(group: string, items: readonly Item[]): void {
+  #retryUnreadable(group: string, items: readonly Item[]): void {
     const canOpen = ({ reason }: Item): boolean =>
       reason === "key_pending" || (reason === "no_keys" && this.#device.state === "ready");
     if (items.some((item) => !item.opened && canOpen(item))) this.retry(group, RETRY_MS);
@@ -203,7 +203,7 @@ export class Opener {
         continue;
       }
       if (header.kind === Kind.LEAVE || header.kind === Kind.BAN) leaves.push(header);
-      if (entry.bodyHash.length > 0 || !(WRITTEN.has(header.kind) || header.kind === Kind.NOTICE)) continue;
+      if (entry.bodyHash.length > 0 || !(ENCRYPTED_KINDS.has(header.kind) || header.kind === Kind.NOTICE)) continue;
       if (header.kind === Kind.NOTICE || header.cipher !== Cipher.MLS) {
         openings.set(entry, { isHidden: true });
         continue;
@@ -214,26 +214,26 @@ export class Opener {
     if (leaves.length > 0) await this.#sawLeaves(group, leaves);
     const wellFormed = items.filter(({ sealed }) => sealed !== undefined);
     try {
-      await this.#attempt(group, wellFormed);
-      await this.#attempt(
+      await this.#tryDecrypt(group, wellFormed);
+      await this.#tryDecrypt(
         group,
         items.filter(({ code }) => code === "wrong_key"),
         true,
       );
-      await this.#attempt(group, await this.#meetSenders(items.filter((item) => this.#hasUnknownSender(item))));
+      await this.#tryDecrypt(group, await this.#fetchSenderKeys(items.filter((item) => this.#hasUnknownSender(item))));
     } catch (error) {
       for (const item of wellFormed) item.reason = asError(error).name === "no_keys" ? "no_keys" : "key_pending";
     }
     await this.#markNonReaders(group, wellFormed);
     for (const item of items) this.#record(group, item);
-    this.#count(
+    this.#reportUnreadable(
       group,
       items.filter(({ opened }) => opened === undefined),
     );
     return items;
   }
 
-  async #attempt(group: string, items: readonly Item[], isKeyDoubted = false): Promise<void> {
+  async #tryDecrypt(group: string, items: readonly Item[], isKeyDoubted = false): Promise<void> {
     if (items.length === 0) return;
     await this.#device.own();
     const keys = await this.#keyring.find(
@@ -247,7 +247,7 @@ export class Opener {
       const key = keys.get(Number(header.key)) ?? "key_pending";
       if (typeof key === "string") item.reason = key;
       if (typeof key === "string" || sealed === undefined) return [];
-      return [{ item, message: { key, sealed, header: boundOf(id, header.sender, header.device, header) } }];
+      return [{ item, message: { key, sealed, header: boundHeaderOf(id, header.sender, header.device, header) } }];
     });
     const messages = tried.map(({ message }) => message);
     const results = await this.#context.core.call("open", { own: await this.#device.own(), messages });
@@ -292,14 +292,18 @@ export class Opener {
   }
 
   #hasUnknownSender({ code, opened, header }: Item): boolean {
-    return code === "unknown_signer" || (opened?.signer === "unconfirmed" && !this.#met.has(hex(header.sender)));
+    return (
+      code === "unknown_signer" || (opened?.signer === "unconfirmed" && !this.#fetchedSenders.has(hex(header.sender)))
+    );
   }
 
   /** Fetches the current keys of the items' senders. Returns the items for whose sender that succeeded. */
-  async #meetSenders(items: readonly Item[]): Promise<Item[]> {
+  async #fetchSenderKeys(items: readonly Item[]): Promise<Item[]> {
     const senders = new Map(items.map(({ header }) => [hex(header.sender), header.sender]));
-    await Promise.all([...senders].map(([name, user]) => this.#device.meet(user).catch(() => senders.delete(name))));
-    for (const name of senders.keys()) remember(this.#met, name, true, MESSAGES_IN_MEMORY);
+    await Promise.all(
+      [...senders].map(([name, user]) => this.#device.fetchKeysOf(user).catch(() => senders.delete(name))),
+    );
+    for (const name of senders.keys()) remember(this.#fetchedSenders, name, true, MESSAGES_IN_MEMORY);
     for (const item of items) item.reason = "key_pending";
     return items.filter(({ header }) => senders.has(hex(header.sender)));
   }
@@ -308,7 +312,7 @@ export class Opener {
     if (opened !== undefined && key !== undefined) {
       const { content, signer, proof, keepMs } = opened;
       openings.set(entry, { header, content, signer, proof, keepMs });
-      this.#know(`${group} ${header.seq}`, {
+      this.#rememberMessage(`${group} ${header.seq}`, {
         key,
         message: header.clientMsgId.slice(),
         content: header.holds & HOLDS_POLL ? content : undefined,
@@ -320,16 +324,16 @@ export class Opener {
       openings.set(entry, { unreadable: unreadable(reason) });
       if (reason === "damaged" || reason === "forged") return;
     }
-    const samples = this.#samples.get(group) ?? new Map<string, SealedEntry>();
+    const samples = this.#retrySamples.get(group) ?? new Map<string, SealedEntry>();
     remember(samples, `${header.key} ${hex(header.sender)}`, entry, SAMPLES);
-    remember(this.#samples, group, samples, SAMPLED_GROUPS);
+    remember(this.#retrySamples, group, samples, SAMPLED_GROUPS);
   }
 
   /**
    * Remembers a decrypted message. If its seq already has a different one, that one stays and is marked as contested:
    * no signature covers the seq, so a later entry must not replace the one that was shown.
    */
-  #know(name: string, next: KnownMessage): void {
+  #rememberMessage(name: string, next: KnownMessage): void {
     const first = this.#known.get(name) ?? next;
     const isSame = !first.isContested && sameBytes(first.message, next.message) && sameBytes(first.key, next.key);
     remember(this.#known, name, isSame ? next : { ...first, isContested: true }, MESSAGES_IN_MEMORY);
@@ -338,11 +342,11 @@ export class Opener {
   /**
    * Reports to the node, for its metrics, how many messages this device should have been able to read but could not.
    */
-  #count(group: string, closed: readonly Item[]): void {
-    for (const [name, reason] of COUNTED) {
-      const fresh = closed.filter((item) => item.reason === name && !this.#counted.has(`${group} ${item.header.seq}`));
+  #reportUnreadable(group: string, closed: readonly Item[]): void {
+    for (const [name, reason] of REPORTED_REASONS) {
+      const fresh = closed.filter((item) => item.reason === name && !this.#reported.has(`${group} ${item.header.seq}`));
       if (fresh.length === 0) continue;
-      for (const { header } of fresh) remember(this.#counted, `${group} ${header.seq}`, true, MESSAGES_IN_MEMORY);
+      for (const { header } of fresh) remember(this.#reported, `${group} ${header.seq}`, true, MESSAGES_IN_MEMORY);
       this.#context.log(`${fresh.length} unreadable from entry ${fresh[0]?.header.seq} on: ${name}`, group);
       ask(this.#context, { case: "reportUnreadable", value: { reason, count: fresh.length } }, "ok").catch(() => {});
     }

@@ -13,7 +13,7 @@ import { CALL_TEXT, OUTBOX_MAX } from "../limits.ts";
 import { type PushBody, type Request, replyOf, type Session } from "../session.ts";
 import type { Chosen, Person } from "./chosen.ts";
 import type { Device } from "./device.ts";
-import { boundOf, WRITTEN } from "./entries.ts";
+import { boundHeaderOf, ENCRYPTED_KINDS } from "./entries.ts";
 import type { Context } from "./host.ts";
 import type { KnownMessage, Opener } from "./opener.ts";
 import { openReactors, pollOrder, sealEmoji } from "./responses.ts";
@@ -114,7 +114,7 @@ export class Outbound {
       session.forward({ ...plain, value: { ...plain.value, ...fields } } as Request);
     switch (request.case) {
       case "send":
-        return WRITTEN.has(request.value.kind)
+        return ENCRYPTED_KINDS.has(request.value.kind)
           ? this.#sendMessage(session, group, request.value)
           : this.#sendEvent(session, group, request.value);
       case "startCall":
@@ -176,7 +176,7 @@ export class Outbound {
     const me = session.welcome.user;
     await this.#device.own();
     const peer = request.case === "openDirect" ? request.value.peer : undefined;
-    if (peer !== undefined && !(await this.#device.meet(peer))) throw withoutKeys(userIdText(peer));
+    if (peer !== undefined && !(await this.#device.fetchKeysOf(peer))) throw withoutKeys(userIdText(peer));
     const reply = await session.forward(request);
     const id = replyOf(reply, "groupCreated").group;
     const group = groupIdText(id);
@@ -220,9 +220,10 @@ export class Outbound {
     return reply;
   }
 
+  /** Sends a request that adds a member, and then lets that member read. */
   async #add(session: Session, group: string, user: Uint8Array, request: Request): Promise<PushBody> {
     await this.#device.own();
-    if (!(await this.#device.meet(user))) throw withoutKeys(userIdText(user));
+    if (!(await this.#device.fetchKeysOf(user))) throw withoutKeys(userIdText(user));
     const people = await this.#chosen.withJoins(group, [{ user: userIdText(user) }]);
     const reply = await this.#choose(session, group, people, request);
     const letIn = (await this.#chosen.of(group)).map((one) => one.user).filter((one) => one === userIdText(user));
@@ -271,7 +272,7 @@ export class Outbound {
     requestOf = (value: Send): Request => ({ case: "send", value }),
   ): Promise<PushBody> {
     const send = withFilesAndPoll(plain);
-    const header = boundOf(send.group, session.welcome.user, this.#context.host.device(), send);
+    const header = boundHeaderOf(send.group, session.welcome.user, this.#context.host.device(), send);
     const id = hex(send.clientMsgId);
     for (let attempt = 0; ; attempt++) {
       const result = await this.#trees.seal(group, header, send.body, Number(send.keepMs)).catch(asError);

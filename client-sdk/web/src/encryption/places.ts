@@ -19,7 +19,7 @@ async function read(file: Blob): Promise<Bytes> {
   return new Uint8Array(await file.arrayBuffer());
 }
 
-function find(bytes: Bytes, text: string, from: number): number {
+function indexOfText(bytes: Bytes, text: string, from: number): number {
   const [first, second] = [text.charCodeAt(0), text.charCodeAt(1)];
   for (let at = bytes.indexOf(first, from); at >= 0; at = bytes.indexOf(first, at + 1)) {
     if (bytes[at + 1] === second && textAt(bytes, at, text.length) === text) return at;
@@ -51,7 +51,7 @@ function eraseGps(tiff: Bytes): void {
  */
 function cleanPicture(bytes: Bytes): Bytes {
   for (const mark of ["II*\0", "MM\0*"]) {
-    for (let at = find(bytes, mark, 0); at >= 0; at = find(bytes, mark, at + 1)) {
+    for (let at = indexOfText(bytes, mark, 0); at >= 0; at = indexOfText(bytes, mark, at + 1)) {
       // The four bytes of a TIFF mark also occur by chance, so look for further signs of Exif.
       const isExif =
         at === 0 ||
@@ -62,11 +62,15 @@ function cleanPicture(bytes: Bytes): Bytes {
   }
   // Blank all XMP data, because it can name places in many ways. In a JPEG, long XMP data is split by markers, which
   // must stay.
-  for (let at = find(bytes, "<rdf:RDF", 0); at >= 0; at = find(bytes, "<rdf:RDF", at + 1)) {
-    const ends = [find(bytes, "</rdf:RDF>", at) + "</rdf:RDF>".length, bytes.indexOf(0xff, at), bytes.indexOf(0, at)];
+  for (let at = indexOfText(bytes, "<rdf:RDF", 0); at >= 0; at = indexOfText(bytes, "<rdf:RDF", at + 1)) {
+    const ends = [
+      indexOfText(bytes, "</rdf:RDF>", at) + "</rdf:RDF>".length,
+      bytes.indexOf(0xff, at),
+      bytes.indexOf(0, at),
+    ];
     bytes.fill(0x20, at, Math.min(...ends.filter((end) => end > at)));
   }
-  for (let at = find(bytes, "moov", 4); at >= 0; at = find(bytes, "moov", at + 1)) {
+  for (let at = indexOfText(bytes, "moov", 4); at >= 0; at = indexOfText(bytes, "moov", at + 1)) {
     if (textAt(bytes, at + 8, 4) === "mvhd") cleanBoxes(bytes.subarray(at - 4));
   }
   return bytes;
@@ -114,7 +118,7 @@ async function cleanVideo(file: Blob): Promise<Blob> {
  * Returns the file without its location metadata. The format is detected from the content alone. Files of other formats
  * are returned unchanged.
  */
-export async function withoutPlaces(file: Blob): Promise<Blob> {
+export async function withoutLocation(file: Blob): Promise<Blob> {
   const start = textAt(await read(file.slice(0, 12)), 0, 12);
   if (start.startsWith("\x89PNG\r\n")) return cleanPng(await read(file));
   if (/^(\xff\xd8\xff|RIFF.{4}WEBP|.{4}ftyp(hei|hev|mif|msf|avi))/s.test(start))

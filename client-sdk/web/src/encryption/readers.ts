@@ -15,9 +15,9 @@ const GROUPS_IN_MEMORY = 200;
 /** How long messages wait for an update of the key tree, before they are shown as pending. */
 const PATIENCE_MS = 2_000;
 
-export interface Written {
+export interface SignedMessage {
   readonly sender: string;
-  /** The number of the key. */
+  /** The number of the group key with which the message is encrypted. */
   readonly key: number;
 }
 
@@ -58,9 +58,10 @@ export class Readers {
   }
 
   /** Returns for each message whether its sender was a reader. Never rejects. */
-  async judge(group: string, messages: readonly Written[]): Promise<Verdict[]> {
-    const isReader = ({ sender }: Written): boolean => this.#groups.get(group)?.users.has(sender) === true;
-    const isDecided = (one: Written): boolean => isReader(one) || one.key <= (this.#groups.get(group)?.checkedTo ?? -1);
+  async judge(group: string, messages: readonly SignedMessage[]): Promise<Verdict[]> {
+    const isReader = ({ sender }: SignedMessage): boolean => this.#groups.get(group)?.users.has(sender) === true;
+    const isDecided = (one: SignedMessage): boolean =>
+      isReader(one) || one.key <= (this.#groups.get(group)?.checkedTo ?? -1);
     try {
       if (!messages.every(isReader)) await this.#load(group, -1);
       if (!messages.every(isDecided)) {

@@ -14,7 +14,7 @@ import { checkAccess, type Trees } from "./trees.ts";
 import { nameOf } from "./vault.ts";
 
 /** The error codes that mean that the user gets no new messages in a conversation. */
-const OVER: readonly number[] = [Code.NotFound, Code.Banned, Code.Dissolved];
+const ACCESS_ENDED_CODES: readonly number[] = [Code.NotFound, Code.Banned, Code.Dissolved];
 
 /**
  * The name of the vault's record that stores, for each group, the generation of this device's keys and the head of the
@@ -77,17 +77,17 @@ export class Sweep {
     const due = [...new Set([...heads.keys(), ...Object.keys(marks)])].filter(
       (group) => !heads.get(group) || withChosen.has(group) || marks[group] !== `${generation} ${heads.get(group)}`,
     );
-    this.#show(due.filter((group) => !marks[group]?.startsWith(`${generation} `)));
+    this.#setUnfinished(due.filter((group) => !marks[group]?.startsWith(`${generation} `)));
     let obstacle = "";
     for (const group of due) {
       const others = this.unfinished.filter((one) => one !== group);
       try {
         const head = await this.#check(group, heads.get(group));
         marks[group] = head === undefined ? undefined : `${generation} ${head}`;
-        this.#show(others);
+        this.#setUnfinished(others);
       } catch (error) {
         obstacle = asError(error).message;
-        this.#show([...others, group]);
+        this.#setUnfinished([...others, group]);
       }
     }
     await this.#device.own();
@@ -108,7 +108,7 @@ export class Sweep {
       if (status.access !== "waiting" && status.access !== "alone") checkAccess(status);
       return status.access === "waiting" ? "" : (head ?? "");
     } catch (error) {
-      if (!OVER.includes(asError(error).code)) throw error;
+      if (!ACCESS_ENDED_CODES.includes(asError(error).code)) throw error;
     }
     for (const part of isListed ? [] : (["state", "keys", "page"] as const))
       await this.#context.vault.set(nameOf(group, part), undefined);
@@ -128,7 +128,7 @@ export class Sweep {
     return new Map(groups.map(({ group, head }) => [groupIdText(group), head ? hex(head.chain) : ""]));
   }
 
-  #show(unfinished: readonly string[]): void {
+  #setUnfinished(unfinished: readonly string[]): void {
     this.unfinished = unfinished;
     this.#changed();
   }

@@ -2,13 +2,13 @@
 import { fullJitter, sleep } from "../backoff.ts";
 import { asError, canSucceedLater, type FolkmootError, LocalCode } from "../errors.ts";
 
-/** Added to the pause for each failure in a row, up to a minute: some causes last for days. */
+/** Milliseconds added to the pause for each failure in a row, up to a minute: some causes last for days. */
 const PAUSE_STEP_MS = 500;
 
-const SLOW_MS = 2_000;
-const GIVEN_UP_MS = 10_000;
-const ASK_AGAIN_MIN_MS = 2_000;
-const ASK_AGAIN_MAX_MS = 900_000;
+const SLOW_FAILURE_MS = 2_000;
+const FAIL_FAST_MS = 10_000;
+const POLL_MIN_MS = 2_000;
+const POLL_MAX_MS = 900_000;
 
 export class Timers {
   readonly #slowFailures = new Map<string, unknown>();
@@ -51,9 +51,9 @@ export class Timers {
     try {
       return await work();
     } catch (error) {
-      if (performance.now() - start > SLOW_MS && asError(error).code !== LocalCode.Disconnected) {
+      if (performance.now() - start > SLOW_FAILURE_MS && asError(error).code !== LocalCode.Disconnected) {
         this.#slowFailures.set(name, error);
-        this.run(`ask for ${name} again`, GIVEN_UP_MS, async () => this.#slowFailures.delete(name));
+        this.run(`ask for ${name} again`, FAIL_FAST_MS, async () => this.#slowFailures.delete(name));
       }
       throw error;
     }
@@ -70,8 +70,8 @@ export class Timers {
  * does not push some changes at all. `since` is the `performance.now()` at which a user began to wait; the interval
  * grows with that wait.
  */
-export const askAgainAfter = (since = -Infinity): number =>
-  Math.min(Math.max((performance.now() - since) / 10, ASK_AGAIN_MIN_MS), ASK_AGAIN_MAX_MS);
+export const pollInterval = (since = -Infinity): number =>
+  Math.min(Math.max((performance.now() - since) / 10, POLL_MIN_MS), POLL_MAX_MS);
 
 /** A short random pause before the next attempt of a request that has lost a race, in milliseconds. */
 export const backOffMs = (attempt: number): number => fullJitter(Math.min(attempt, 3));

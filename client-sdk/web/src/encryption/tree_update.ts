@@ -23,7 +23,7 @@ const CHANGES_MAX = 200;
 const KNOWN_READERS_MAX = 2_000;
 const NONE: Uint8Array = new Uint8Array();
 
-export interface Wish {
+export interface UpdateOptions {
   readonly letIn?: readonly string[];
   /** Stored choices, whose users are also let in, unless the update finds that a choice is no longer valid. */
   readonly choices?: readonly Choice[];
@@ -80,7 +80,7 @@ export class TreeUpdate {
   #copy = NONE;
   #members: Uint8Array[] = [];
   readonly #lists = new Map<string, Listed>();
-  readonly #followed = new Set<string>();
+  readonly #appliedRanges = new Set<string>();
   #skipLog = false;
   #conflicts = 0;
 
@@ -102,7 +102,10 @@ export class TreeUpdate {
     this.#notes = notes;
   }
 
-  async run({ letIn = [], choices = [], without = [], restart = false }: Wish, lastLeave: number): Promise<TreeNotes> {
+  async run(
+    { letIn = [], choices = [], without = [], restart = false }: UpdateOptions,
+    lastLeave: number,
+  ): Promise<TreeNotes> {
     await this.#load();
     await this.#readHome();
     await this.#dropLostChanges();
@@ -113,10 +116,10 @@ export class TreeUpdate {
       // Removing a user drops their choice, so a choice that still exists was made after the removal, and wins.
       const removed = without.filter((user) => !wanted.includes(user));
       const members = this.#members.filter((user) => !removed.includes(userIdText(user)));
-      const { step } = await this.#next({ members, letIn: wanted.map(userIdBytes), restart: restarts });
+      const { step } = await this.#nextStep({ members, letIn: wanted.map(userIdBytes), restart: restarts });
       switch (step.kind) {
         case "needRekeys":
-          await this.#follow(step.value);
+          await this.#applyRekeys(step.value);
           break;
         case "needTree":
           // This device cannot tell who has come and gone in the rekeys that it skips.
@@ -127,10 +130,10 @@ export class TreeUpdate {
           for (const list of await this.#device.lists(step.value)) this.#lists.set(hex(list.user), list);
           break;
         case "send":
-          if (await this.#race(this.#send(step.value))) restarts = false;
+          if (await this.#race(this.#sendRekey(step.value))) restarts = false;
           break;
         case "waiting":
-          if (!this.#hasLeaves()) return this.#end({ access: "waiting" });
+          if (!this.#hasTreeLeaves()) return this.#end({ access: "waiting" });
           await this.#race(this.#giveUpLeaves());
           break;
         case "confirm":
@@ -165,7 +168,7 @@ export class TreeUpdate {
     const changes = this.#notes.changes.filter(
       ({ kind, user, behind }) => behind <= this.#home.seq || kind === "intruder" || holders.includes(user),
     );
-    return this.#note({ changes });
+    return this.#saveNotes({ changes });
   }
 
   /**
@@ -216,7 +219,7 @@ export class TreeUpdate {
     }
   }
 
-  async #next(wish: Pick<View, "members" | "letIn" | "restart">): Promise<Next> {
+  async #nextStep(wish: Pick<View, "members" | "letIn" | "restart">): Promise<Next> {
     const { number, check, holders, leaving, seq } = this.#home;
     const view: View = {
       ...wish,
@@ -242,12 +245,12 @@ export class TreeUpdate {
     return value;
   }
 
-  async #follow(after: number): Promise<void> {
+  async #applyRekeys(after: number): Promise<void> {
     // Skip the log if this range of rekeys was already followed without success.
     const range = `${after} ${this.#home.number}`;
-    this.#skipLog = this.#followed.has(range);
+    this.#skipLog = this.#appliedRanges.has(range);
     if (this.#skipLog) return;
-    this.#followed.add(range);
+    this.#appliedRanges.add(range);
     const copies = await readCopies(this.#context, this.#group, after + 1, Number(this.#home.number));
     const { entries } = await fetchEntries(
       this.#context,
@@ -274,7 +277,7 @@ export class TreeUpdate {
     await this.#store(conversation, undefined);
   }
 
-  async #send({ info, tree, copies, ...rekey }: Rekey): Promise<void> {
+  async #sendRekey({ info, tree, copies, ...rekey }: Rekey): Promise<void> {
     const body = { ...rekey, number: BigInt(rekey.number), previousCheck: this.#home.check };
     const clientMsgId = newClientMsgId(needSession(this.#context).stamp);
     const value = create(RekeySchema, {
@@ -293,7 +296,7 @@ export class TreeUpdate {
     );
   }
 
-  #hasLeaves(): boolean {
+  #hasTreeLeaves(): boolean {
     const me = needSession(this.#context).welcome.user;
     return (
       this.#home.holders.some(({ user }) => sameBytes(user, me)) &&
@@ -341,7 +344,7 @@ export class TreeUpdate {
   /** Adds these users to the known readers in the notes, which outlast the MLS state. */
   async #noteReaders(knownReaders: readonly Uint8Array[]): Promise<void> {
     const all = new Set([...this.#notes.knownReaders, ...knownReaders.map(hex)]);
-    await this.#note({ knownReaders: [...all].slice(-KNOWN_READERS_MAX) });
+    await this.#saveNotes({ knownReaders: [...all].slice(-KNOWN_READERS_MAX) });
   }
 
   /**
@@ -370,10 +373,10 @@ export class TreeUpdate {
     // Drop minor changes first, so that a flood of them cannot evict the record of a new reader.
     for (const [name, { kind }] of all)
       if (all.size > CHANGES_MAX && (kind === "newDevice" || kind === "left")) all.delete(name);
-    await this.#note({ changes: [...all.values()].slice(-CHANGES_MAX) });
+    await this.#saveNotes({ changes: [...all.values()].slice(-CHANGES_MAX) });
   }
 
-  async #note(change: Partial<TreeNotes>): Promise<void> {
+  async #saveNotes(change: Partial<TreeNotes>): Promise<void> {
     const notes = { ...this.#notes, ...change };
     if (JSON.stringify(notes) !== JSON.stringify(this.#notes))
       await this.#context.vault.setJson(nameOf(this.#group, "notes"), notes);
@@ -382,7 +385,7 @@ export class TreeUpdate {
 
   async #end(result: Partial<TreeNotes>): Promise<TreeNotes> {
     const readers = await this.#readersOf(this.#conversation);
-    await this.#note({
+    await this.#saveNotes({
       number: Number(this.#home.number),
       unconfirmed: [],
       waiting: this.#home.waiting.map(userIdText),

@@ -9,10 +9,10 @@ import { groupIdBytes, isDirect, PLACED_LEN, userIdText } from "../ids.ts";
 import type { Session } from "../session.ts";
 import type { Choice, Chosen } from "./chosen.ts";
 import { type Device, noKeys } from "./device.ts";
-import { boundOf } from "./entries.ts";
+import { boundHeaderOf } from "./entries.ts";
 import { type Context, readGroupKeys } from "./host.ts";
-import { askAgainAfter } from "./timers.ts";
-import { readNotes, type TreeNotes, TreeUpdate, type Wish } from "./tree_update.ts";
+import { pollInterval } from "./timers.ts";
+import { readNotes, type TreeNotes, TreeUpdate, type UpdateOptions } from "./tree_update.ts";
 import type { ConversationKeys } from "./types.ts";
 import { nameOf } from "./vault.ts";
 
@@ -20,12 +20,12 @@ import { nameOf } from "./vault.ts";
  * The delay before a group's keys are checked, so that its timeline loads first, and several changes need only one
  * check.
  */
-const LOOK_AFTER_MS = 200;
+const CHECK_DELAY_MS = 200;
 /** After a leave, members wait up to this long, so that they do not all rekey at once. */
 const REKEY_WITHIN_MS = 5_000;
 
 /** The delay before checking a group that is not open. Whoever has added a member needs a moment to let them in. */
-const LOOK_AT_CLOSED_MS = 1_000;
+const CLOSED_CHECK_DELAY_MS = 1_000;
 const GROUPS_IN_MEMORY = 2_000;
 /**
  * While a chosen member is waiting, a message first updates the keys if the last update is older than this. No push
@@ -76,8 +76,8 @@ export class Trees {
   readonly #hooks: TreeHooks;
   /** The groups whose changes a session pushes. */
   readonly #active = new Map<string, Active>();
-  readonly #removed = new Map<string, readonly string[]>();
-  readonly #lastLeaves = new Map<string, number>();
+  readonly #removedMembers = new Map<string, readonly string[]>();
+  readonly #lastLeaveSeqs = new Map<string, number>();
   /** The groups whose key must not be used for writing until an update has succeeded. */
   readonly #oldKeys = new Set<string>();
   /** For each group that is not open, the number of its entries other than messages, as of the last bump. */
@@ -91,7 +91,7 @@ export class Trees {
   }
 
   activated(group: string, isResumed: boolean): void {
-    if (!isResumed) this.#lastLeaves.delete(group); // the log may be shorter now
+    if (!isResumed) this.#lastLeaveSeqs.delete(group); // the log may be shorter now
     this.#active.set(group, { session: this.#context.host.session(), isCurrent: false });
     this.changed(group);
   }
@@ -101,8 +101,8 @@ export class Trees {
   }
 
   sawLeave(group: string, seq: number): void {
-    if (seq <= (this.#lastLeaves.get(group) ?? 0)) return;
-    this.#lastLeaves.set(group, seq);
+    if (seq <= (this.#lastLeaveSeqs.get(group) ?? 0)) return;
+    this.#lastLeaveSeqs.set(group, seq);
     readNotes(this.#context, group).then(
       ({ lastLeave }) => seq > lastLeave && this.#hooks.left(group, seq),
       () => this.#hooks.left(group, seq),
@@ -117,7 +117,7 @@ export class Trees {
     active.isCurrent = false;
     const { timers, host } = this.#context;
     const update = async () => this.#active.has(group) && this.update(group);
-    timers.run(`look at ${group}`, LOOK_AFTER_MS, async () => {
+    timers.run(`look at ${group}`, CHECK_DELAY_MS, async () => {
       if (!this.#active.has(group)) return;
       const home = await readGroupKeys(this.#context, group);
       const pause = home.value?.leaving.length ? (host.options.random ?? Math.random)() * REKEY_WITHIN_MS : 0;
@@ -132,7 +132,7 @@ export class Trees {
   bumped(group: string, { seq, count }: Head): void {
     if (isDirect(group) || this.#events.get(group) === seq - count) return;
     remember(this.#events, group, seq - count, GROUPS_IN_MEMORY);
-    this.#context.timers.run(`see who waits in ${group}`, LOOK_AT_CLOSED_MS, async () => {
+    this.#context.timers.run(`see who waits in ${group}`, CLOSED_CHECK_DELAY_MS, async () => {
       const status = await this.lastStatus(group);
       if (status.access !== "ready" || this.#active.has(group)) return;
       const home = await readGroupKeys(this.#context, group);
@@ -145,12 +145,12 @@ export class Trees {
 
   /** Schedules an update of the group's keys, even if the group is not open. */
   updateSoon(group: string): void {
-    this.#context.timers.run(`renew ${group}`, LOOK_AFTER_MS, () => this.update(group));
+    this.#context.timers.run(`renew ${group}`, CHECK_DELAY_MS, () => this.update(group));
   }
 
   /** Records that this device has removed a member, so that the next key excludes them, whatever the node says. */
   removed(group: string, user: string): void {
-    this.#removed.set(group, [...(this.#removed.get(group) ?? []), user]);
+    this.#removedMembers.set(group, [...(this.#removedMembers.get(group) ?? []), user]);
     this.refused(group);
     this.updateSoon(group);
   }
@@ -175,7 +175,7 @@ export class Trees {
    * Brings the group's keys up to date, and returns their status. Rejects if a user in `wish.letIn` could not be let
    * in.
    */
-  async update(group: string, wish: Wish = {}): Promise<ConversationKeys> {
+  async update(group: string, wish: UpdateOptions = {}): Promise<ConversationKeys> {
     // Add the chosen people first, so that they share one rekey. A failure here holds messages back, but must not block
     // the rekey.
     await this.#chosen
@@ -218,7 +218,7 @@ export class Trees {
   async checkedKey(group: string): Promise<GroupKey> {
     const { core, vault } = this.#context;
     const empty = create(SendSchema, { clientMsgId: new Uint8Array(PLACED_LEN) });
-    const header = boundOf(groupIdBytes(group), this.#device.user, 0n, empty);
+    const header = boundHeaderOf(groupIdBytes(group), this.#device.user, 0n, empty);
     const { check } = await this.#seal(group, header, new Uint8Array(), 0);
     const conversation = (await vault.get(nameOf(group, "state"))) ?? new Uint8Array();
     const { key } = await core.call("describe", { conversation });
@@ -237,7 +237,7 @@ export class Trees {
       access !== "ready" ||
       choices.some(({ isDue }) => isDue) ||
       this.#oldKeys.has(group) ||
-      (this.#lastLeaves.get(group) ?? 0) > lastLeave;
+      (this.#lastLeaveSeqs.get(group) ?? 0) > lastLeave;
     const active = this.#active.get(group);
     const mayHaveKeys =
       choices.some(({ user }) => waiting.includes(user)) &&
@@ -254,7 +254,7 @@ export class Trees {
     }
   }
 
-  async #update(group: string, wish: Wish): Promise<ConversationKeys> {
+  async #update(group: string, wish: UpdateOptions): Promise<ConversationKeys> {
     await this.#device.refreshOnce().catch((error) => {
       // Tolerate an unreachable home of the user: the conversation's home may be in another region.
       if (this.#device.state !== "ready" || !isUnreachable(asError(error))) throw error;
@@ -269,7 +269,7 @@ export class Trees {
     }
     const status = await this.#statusOf(group, notes);
     this.#hooks.checked(status);
-    this.#askAgain(status);
+    this.#schedulePoll(status);
     this.#askAboutChosen(status, choices);
     for (const user of wish.letIn ?? []) {
       checkAccess(status);
@@ -280,12 +280,12 @@ export class Trees {
     return status;
   }
 
-  #askAgain({ group, access }: ConversationKeys): void {
+  #schedulePoll({ group, access }: ConversationKeys): void {
     const active = this.#active.get(group);
     if (active === undefined) return;
     active.waitsSince =
       access === "ready" || access === "no_keys" ? undefined : (active.waitsSince ?? performance.now());
-    this.#context.timers.run(`ask about ${group}`, askAgainAfter(active.waitsSince), async () => this.changed(group));
+    this.#context.timers.run(`ask about ${group}`, pollInterval(active.waitsSince), async () => this.changed(group));
   }
 
   /** Schedules another update, at growing intervals, while a chosen person has no keys or has not been added yet. */
@@ -293,20 +293,23 @@ export class Trees {
     const open = choices.filter(({ user, nick }) => nick !== undefined || waiting.includes(user));
     if (open.length === 0 || access !== "ready") return;
     const waitedMs = Date.now() - Math.max(...open.map(({ at }) => at));
-    const pause = askAgainAfter(performance.now() - waitedMs);
+    const pause = pollInterval(performance.now() - waitedMs);
     this.#context.timers.run(`ask about the chosen of ${group}`, pause, () => this.update(group));
   }
 
-  async #run(group: string, update: TreeUpdate, wish: Wish, choices: readonly Choice[]): Promise<TreeNotes> {
+  async #run(group: string, update: TreeUpdate, wish: UpdateOptions, choices: readonly Choice[]): Promise<TreeNotes> {
     const active: Active = this.#active.get(group) ?? { session: undefined, isCurrent: false };
     active.isCurrent = true; // a push during the update takes it back
     active.updatedAt = performance.now();
     update.isKeyOld = this.#oldKeys.delete(group);
     try {
-      const removed = this.#removed.get(group);
+      const removed = this.#removedMembers.get(group);
       const added = choices.filter(({ nick }) => nick === undefined);
-      const notes = await update.run({ ...wish, choices: added, without: removed }, this.#lastLeaves.get(group) ?? 0);
-      if (notes.access === "ready" && this.#removed.get(group) === removed) this.#removed.delete(group);
+      const notes = await update.run(
+        { ...wish, choices: added, without: removed },
+        this.#lastLeaveSeqs.get(group) ?? 0,
+      );
+      if (notes.access === "ready" && this.#removedMembers.get(group) === removed) this.#removedMembers.delete(group);
       return notes;
     } catch (error) {
       active.isCurrent = false;

@@ -6,7 +6,7 @@ import type { PushBody, Session } from "../session.ts";
 import type { IncomingOptions } from "./types.ts";
 
 export interface NewsListener {
-  /** The group may have new entries: up to `seq`, if that is known. */
+  /** Reports that the group may have new entries: up to `seq`, if that is known. */
   heard(group: string, seq?: number): void;
   pushed(group: string, body: PushBody): void;
 }

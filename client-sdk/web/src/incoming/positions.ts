@@ -71,11 +71,11 @@ const isPosition = (value: Position | undefined): boolean =>
 
 /** The positions of a running stream. */
 export class SavedPositions {
-  readonly #place: Positions | undefined;
+  readonly #storage: Positions | undefined;
   readonly #known = new Map<string, Position>();
 
   private constructor(place: Positions | undefined) {
-    this.#place = place;
+    this.#storage = place;
   }
 
   /**
@@ -104,7 +104,7 @@ export class SavedPositions {
   async save(group: string, position: Position): Promise<void> {
     const known = this.#known.get(group);
     if (known?.seq === position.seq && known.chain === position.chain) return;
-    await this.#place?.save(group, position);
+    await this.#storage?.save(group, position);
     this.#known.set(group, position);
   }
 }

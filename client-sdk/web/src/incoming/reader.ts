@@ -84,14 +84,14 @@ export class Reader implements NewsListener {
   /**
    * The id of the user's self group. A saved position for it marks that the first run with `start: "now"` is complete.
    */
-  readonly #marker: string;
+  readonly #selfGroup: string;
   readonly #groups = new Map<string, Followed>();
-  readonly #due: Lane = { waiting: new Set(), free: INCOMING_AHEAD };
+  readonly #dueLane: Lane = { waiting: new Set(), free: INCOMING_AHEAD };
   /**
    * The queue for groups whose fetch has failed or that have no head. However many they are, they take no fetch slots
    * from the other groups.
    */
-  readonly #doubtful: Lane = { waiting: new Set(), free: 1 };
+  readonly #retryLane: Lane = { waiting: new Set(), free: 1 };
   readonly #turns: Turn[] = [];
   /**
    * The groups to look up in the user's list of groups, with the number of attempts so far. The list shows a join only
@@ -108,8 +108,8 @@ export class Reader implements NewsListener {
   constructor(session: Session, options: ReaderOptions) {
     this.session = session;
     this.#options = options;
-    this.#marker = groupIdText(selfGroupBytes(session.welcome.user));
-    void this.#list();
+    this.#selfGroup = groupIdText(selfGroupBytes(session.welcome.user));
+    void this.#readGroupList();
   }
 
   get #isActive(): boolean {
@@ -139,7 +139,7 @@ export class Reader implements NewsListener {
     }
     group.isBusy = false;
     group.failures = 0;
-    if (isBehind) this.#queue(group, this.#due);
+    if (isBehind) this.#queue(group, this.#dueLane);
   }
 
   /**
@@ -149,22 +149,22 @@ export class Reader implements NewsListener {
   readAgain({ group }: Turn): void {
     group.isBusy = false;
     const current = this.#groups.get(group.id);
-    if (current !== undefined) this.#queue(current, this.#due);
+    if (current !== undefined) this.#queue(current, this.#dueLane);
   }
 
   heard(id: string, seq?: number): void {
-    if (id === this.#marker) return;
+    if (id === this.#selfGroup) return;
     const group = this.#groups.get(id);
     if (group === undefined || seq === undefined) {
       this.#lookUp(id, 0);
       return;
     }
     group.newest = Math.max(group.newest, seq);
-    if (seq > this.#position(group).seq) this.#queue(group, this.#due);
+    if (seq > this.#position(group).seq) this.#queue(group, this.#dueLane);
   }
 
   pushed(id: string, body: PushBody): void {
-    if (body.case === "accessLost") this.#lose(id, FolkmootError.of(body.value.code));
+    if (body.case === "accessLost") this.#loseAccess(id, FolkmootError.of(body.value.code));
     if (body.case === "deliver") this.heard(id, Number(body.value.covers?.to) || undefined);
     if (body.case === "bump" || body.case === "gap" || body.case === "activated") {
       this.heard(id, Number(body.value.head?.seq) || undefined);
@@ -178,7 +178,7 @@ export class Reader implements NewsListener {
     await this.#saving?.catch(() => {});
   }
 
-  #lose(id: string, why: FolkmootError): void {
+  #loseAccess(id: string, why: FolkmootError): void {
     if (id === this.#options.only) this.#fail(why);
     this.#drop(id);
   }
@@ -212,10 +212,10 @@ export class Reader implements NewsListener {
 
   #lookUp(id: string, attempt: number): void {
     this.#lookups.set(id, attempt);
-    void this.#list();
+    void this.#readGroupList();
   }
 
-  async #list(): Promise<void> {
+  async #readGroupList(): Promise<void> {
     if (this.#isListing) return;
     this.#isListing = true;
     try {
@@ -237,34 +237,34 @@ export class Reader implements NewsListener {
       // group is newer than this list.
       const listed = new Set(summaries.map(({ group }) => groupIdText(group)));
       for (const id of this.#groups.keys()) if (!listed.has(id)) this.#drop(id);
-      await this.#follow(summaries);
+      await this.#trackGroups(summaries);
     } else {
       this.#lookups.set(this.#options.only, 0);
     }
     this.#later(INCOMING_LIST_MS, () => {
       this.#needsList = true;
-      void this.#list();
+      void this.#readGroupList();
     });
   }
 
   async #listNamed(): Promise<void> {
     const asked = [...this.#lookups].slice(0, NAMED_GROUPS);
     for (const [id] of asked) this.#lookups.delete(id);
-    await this.#follow((await this.#listPage({ groups: asked.map(([id]) => groupIdBytes(id)) })).groups);
+    await this.#trackGroups((await this.#listPage({ groups: asked.map(([id]) => groupIdBytes(id)) })).groups);
     for (const [id, attempt] of asked) {
       if (this.#groups.has(id)) continue;
       // Only the group itself can say that the user is no member.
-      if (id === this.#options.only) await this.#repeat(() => this.#history(id, 0, 1));
+      if (id === this.#options.only) await this.#withRetries(() => this.#history(id, 0, 1));
       if (attempt < FETCH_TRIES)
         this.#later(retryPause(this.#options.host, attempt), () => this.#lookUp(id, attempt + 1));
     }
   }
 
   #listPage(wanted: { page: Uint8Array } | { groups: Uint8Array[] }) {
-    return this.#repeat(() => this.session.request({ case: "listGroups", value: wanted }, "groups"));
+    return this.#withRetries(() => this.session.request({ case: "listGroups", value: wanted }, "groups"));
   }
 
-  async #repeat<T>(request: () => Promise<T>): Promise<T> {
+  async #withRetries<T>(request: () => Promise<T>): Promise<T> {
     for (let attempt = 0; ; attempt++) {
       try {
         return await request();
@@ -277,14 +277,14 @@ export class Reader implements NewsListener {
     }
   }
 
-  async #follow(summaries: readonly GroupSummary[]): Promise<void> {
+  async #trackGroups(summaries: readonly GroupSummary[]): Promise<void> {
     const { only, start } = this.#options;
     if (this.#isClosed) return;
     const listed = new Map<string, GroupSummary>();
     for (const summary of summaries) {
       const id = groupIdText(summary.group);
       if (!summary.listed) this.#drop(id);
-      else if (id !== this.#marker && id === (only ?? id)) listed.set(id, summary);
+      else if (id !== this.#selfGroup && id === (only ?? id)) listed.set(id, summary);
     }
     if (this.#groups.size + [...listed.keys()].filter((id) => !this.#groups.has(id)).length > INCOMING_GROUPS_MAX) {
       const help = `a session hears of at most ${INCOMING_GROUPS_MAX} groups: leave finished ones, or receive messages with hooks`;
@@ -299,7 +299,7 @@ export class Reader implements NewsListener {
       this.#groups.set(id, group);
       group.origin = joined === undefined && start !== "history" ? undefined : originOf(start, Number(joined));
       group.newest = Math.max(group.newest, Number(head?.seq ?? 0));
-      if (isDue(this.#position(group), head)) this.#queue(group, head === undefined ? this.#doubtful : this.#due);
+      if (isDue(this.#position(group), head)) this.#queue(group, head === undefined ? this.#retryLane : this.#dueLane);
     }
   }
 
@@ -309,13 +309,13 @@ export class Reader implements NewsListener {
    */
   async #saveHeads(listed: ReadonlyMap<string, GroupSummary>): Promise<void> {
     const { only, positions } = this.#options;
-    if (positions.get(only ?? this.#marker) !== undefined) return;
+    if (positions.get(only ?? this.#selfGroup) !== undefined) return;
     for (const [id, { head, joined = 0 }] of listed) {
       // Without a head, the time tells old messages from new ones.
       const position = advance(BEGINNING, head ?? { seq: joined, hlc: this.session.stamp });
       if (positions.get(id) === undefined) await positions.save(id, position);
     }
-    if (only === undefined) await positions.save(this.#marker, BEGINNING);
+    if (only === undefined) await positions.save(this.#selfGroup, BEGINNING);
   }
 
   #queue(group: Followed, lane: Lane): void {
@@ -326,16 +326,16 @@ export class Reader implements NewsListener {
   #retry(group: Followed, error?: FolkmootError): void {
     this.#later(retryPause(this.#options.host, group.failures++, error), () => {
       group.isBusy = false;
-      this.#queue(group, this.#doubtful);
+      this.#queue(group, this.#retryLane);
     });
   }
 
   #fetchMore(): void {
-    for (const lane of [this.#doubtful, this.#due]) {
+    for (const lane of [this.#retryLane, this.#dueLane]) {
       for (const group of lane.waiting) {
         if (!this.#isActive || lane.free === 0 || this.#turns.length >= INCOMING_AHEAD) break;
-        this.#due.waiting.delete(group);
-        this.#doubtful.waiting.delete(group);
+        this.#dueLane.waiting.delete(group);
+        this.#retryLane.waiting.delete(group);
         if (!group.isLost) void this.#fetch(group, lane);
       }
     }
@@ -360,7 +360,7 @@ export class Reader implements NewsListener {
 
   #fetchFailed(group: Followed, error: FolkmootError): void {
     if (isRefusal(error)) {
-      this.#lose(group.id, error);
+      this.#loseAccess(group.id, error);
       return;
     }
     const text = `cannot read the new messages of ${group.id} for now: ${error.message}`;

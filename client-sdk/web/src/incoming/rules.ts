@@ -23,7 +23,7 @@ export function advance(from: Position, to: { seq: number | bigint; chain?: Uint
 /** Returns a group's origin: the seq up to which the stream skips its entries. */
 export const originOf = (start: IncomingStart, joined: number): number => (start === "history" ? 0 : joined);
 
-/** Where a group continues. A position before the origin is from an earlier membership. */
+/** Returns the position at which a group continues. One before the origin is from an earlier membership. */
 export function resumeAt(origin: number, saved: Position = BEGINNING): Position {
   return saved.seq < origin ? advance(saved, { seq: origin }) : saved;
 }
@@ -31,6 +31,7 @@ export function resumeAt(origin: number, saved: Position = BEGINNING): Position 
 const hasOtherChain = ({ chain }: Position, other: Uint8Array): boolean =>
   chain !== "" && other.length > 0 && chain !== hex(other);
 
+/** Whether a group must be fetched: its head is unknown, or differs from the position. */
 export function isDue(position: Position, head: Head | undefined): boolean {
   return head === undefined || Number(head.seq) !== position.seq || hasOtherChain(position, head.chain);
 }

@@ -15,9 +15,9 @@ interface Growing {
   bytes: number;
   /** The byte offset at which the furthest piece of this revision ends. If it exceeds `bytes`, there is a gap. */
   end: number;
-  /** The next text replaces the one on the screen, even if it is shorter. */
+  /** Whether the next text replaces the one on the screen, even if it is shorter. */
   isReplaced: boolean;
-  /** Pieces may have been missed although no gap shows it. */
+  /** Whether pieces may have been missed although no gap shows it. */
   isDoubted: boolean;
   /** Whether a request for the text is in flight, or the pause after it is still running. */
   isAsking: boolean;
@@ -42,15 +42,15 @@ export class GrowingTexts {
   missed(head: number): void {
     this.#missedTo = head;
     for (const growing of this.#texts.values()) growing.isDoubted = true;
-    this.look();
+    this.refresh();
   }
 
   /** Forgets the messages that have ended, and asks for the start of those that are new in the view. */
-  look(): void {
+  refresh(): void {
     for (const seq of this.#texts.keys()) if (this.#view.get(seq)?.streaming !== "writing") this.#texts.delete(seq);
     const writing = this.#view.messages.filter(({ streaming }) => streaming === "writing");
-    for (const { seq } of writing.reverse()) this.#follow(seq);
-    for (const [seq, growing] of this.#texts) void this.#ask(seq, growing);
+    for (const { seq } of writing.reverse()) this.#track(seq);
+    for (const [seq, growing] of this.#texts) void this.#fetchText(seq, growing);
   }
 
   take(piece: StreamPiece): void {
@@ -61,7 +61,7 @@ export class GrowingTexts {
     else if (message.sender === userIdOrEmpty(piece.sender)) this.#add(seq, piece);
   }
 
-  #follow(seq: number): Growing | undefined {
+  #track(seq: number): Growing | undefined {
     if (!this.#texts.has(seq) && this.#texts.size < GROWING_TEXTS_MAX) {
       const empty = { revision: undefined, text: "", bytes: 0, end: 0, isReplaced: false, isAsking: false };
       this.#texts.set(seq, { ...empty, isDoubted: seq <= this.#missedTo });
@@ -70,7 +70,7 @@ export class GrowingTexts {
   }
 
   #add(seq: number, { revision, offset, text }: StreamPiece): void {
-    const growing = this.#follow(seq);
+    const growing = this.#track(seq);
     const end = offset + byteLength(text);
     if (growing === undefined || revision < (growing.revision ?? 0n) || end > STREAM_TEXT_MAX) return;
     if (revision !== growing.revision) {
@@ -85,10 +85,10 @@ export class GrowingTexts {
       growing.isReplaced = false;
       if (!isBehind) this.#view.grow(seq, growing.text);
     }
-    void this.#ask(seq, growing);
+    void this.#fetchText(seq, growing);
   }
 
-  async #ask(seq: number, growing: Growing): Promise<void> {
+  async #fetchText(seq: number, growing: Growing): Promise<void> {
     const session = this.#session();
     const lacksText = growing.isDoubted || growing.end > growing.bytes;
     if (!lacksText || growing.isAsking || session === undefined || this.#texts.get(seq) !== growing) return;
@@ -108,7 +108,7 @@ export class GrowingTexts {
     }
     setTimeout(() => {
       growing.isAsking = false;
-      void this.#ask(seq, growing);
+      void this.#fetchText(seq, growing);
     }, pause);
   }
 }

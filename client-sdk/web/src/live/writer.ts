@@ -54,6 +54,7 @@ const ENDINGS = {
   superseded: "this client has a newer writer for the message",
   postponed: "the group does not answer for now: the question comes again later",
 };
+/** Makes the error that tells why a streamed message takes no further text. */
 export const ending = (name: keyof typeof ENDINGS): FolkmootError =>
   new FolkmootError(LocalCode.Closed, name, ENDINGS[name], false);
 const isEnding = ({ name }: FolkmootError): boolean => Object.hasOwn(ENDINGS, name);
@@ -199,30 +200,30 @@ class Writer implements StreamWriter {
   readonly signal = this.#aborter.signal;
   readonly #start: StreamStart;
   readonly #messages: Messages;
-  readonly #others: Map<string, Writer>;
+  readonly #activeWriters: Map<string, Writer>;
   readonly #key: string;
-  /** The start of the text, which finished messages have. */
-  #finished: string;
+  /** The start of the text that is already stored in finished messages. */
+  #finishedText: string;
   /** The rest of the text, in whole characters. `#bytes` is its length in UTF-8. */
   #text: string;
   #bytes: number;
   /** Whether the current message is full and finished, and the next one has not begun. */
-  #isBetween = false;
-  #handover: Promise<void> | undefined;
+  #isBetweenMessages = false;
+  #rollover: Promise<void> | undefined;
   /** The first half of a surrogate pair whose second half comes with the next piece. */
-  #half = "";
+  #highSurrogate = "";
   /**
    * How much of the text the edge of this session has, in UTF-16 code units and in bytes. If undefined, the whole text
    * must be sent.
    */
   #sent: { readonly session: Session; readonly length: number; readonly bytes: number } | undefined;
-  #hasNews = false;
-  #idleAsks = 0;
+  #hasUnsentText = false;
+  #idlePolls = 0;
   #isRunning = false;
   /** The wait between two idle requests. */
   readonly #sleeper = new Sleeper();
-  /** Why no server takes further pieces. */
-  #over: FolkmootError | undefined;
+  /** Why the writer has stopped sending pieces. Undefined while it can continue. */
+  #abortReason: FolkmootError | undefined;
   #ending: Promise<void> | undefined;
 
   constructor(
@@ -234,12 +235,12 @@ class Writer implements StreamWriter {
     this.repeated = repeated;
     this.#start = start;
     this.#messages = messages;
-    this.#finished = earlier.finished;
+    this.#finishedText = earlier.finished;
     this.#text = earlier.text;
     this.#bytes = byteLength(earlier.text);
     this.#key = `${groupIdText(messages.group)} ${messages.seqs[0]}`;
-    this.#others = active.get(start.host) ?? new Map();
-    active.set(start.host, this.#others);
+    this.#activeWriters = active.get(start.host) ?? new Map();
+    active.set(start.host, this.#activeWriters);
     if (earlier.over === undefined) void this.#run();
     else this.#abort(earlier.over);
   }
@@ -249,7 +250,7 @@ class Writer implements StreamWriter {
   }
 
   get text(): string {
-    return this.#finished + this.#text + this.#half;
+    return this.#finishedText + this.#text + this.#highSurrogate;
   }
 
   append(text: string): void {
@@ -274,40 +275,40 @@ class Writer implements StreamWriter {
   }
 
   #write(piece: string, replaces: boolean): void {
-    if (this.#over !== undefined) return;
+    if (this.#abortReason !== undefined) return;
     if (this.#ending !== undefined) throw new TypeError("this message has ended: write its text before end()");
-    if (!this.#take(piece, replaces)) return;
-    this.#hasNews = true;
-    this.#idleAsks = 0;
+    if (!this.#applyPiece(piece, replaces)) return;
+    this.#hasUnsentText = true;
+    this.#idlePolls = 0;
     this.#sleeper.wake();
     void this.#run();
   }
 
   /** Adds a piece to the text, or replaces the text with it. Returns whether the text that readers see has changed. */
-  #take(piece: string, replaces: boolean): boolean {
+  #applyPiece(piece: string, replaces: boolean): boolean {
     if (typeof piece !== "string") throw new TypeError(`the text of a message must be a string, not ${typeof piece}`);
-    if (replaces && !piece.startsWith(this.#finished)) this.#finished = "";
-    const joined = replaces ? piece.slice(this.#finished.length) : this.#half + piece;
+    if (replaces && !piece.startsWith(this.#finishedText)) this.#finishedText = "";
+    const joined = replaces ? piece.slice(this.#finishedText.length) : this.#highSurrogate + piece;
     const half = /[\ud800-\udbff]/.test(joined.slice(-1)) ? joined.slice(-1) : "";
     const whole = joined.slice(0, joined.length - half.length);
     const size = byteLength(whole);
     if (!replaces && size > STREAM_TEXT_MAX) throw tooLarge("the text so far stays, but one piece", STREAM_TEXT_MAX);
     const bytes = (replaces ? 0 : this.#bytes) + size;
     const before = this.#text;
-    [this.#text, this.#bytes, this.#half] = [replaces ? whole : before + whole, bytes, half];
+    [this.#text, this.#bytes, this.#highSurrogate] = [replaces ? whole : before + whole, bytes, half];
     // Some language models return the whole text each time, so send all of it only if it does not extend the old text.
     if (replaces && (before === "" || !whole.startsWith(before))) this.#sent = undefined;
     return replaces ? whole !== before : whole !== "";
   }
 
   #abort(why: FolkmootError): void {
-    this.#over ??= why;
+    this.#abortReason ??= why;
     this.#sleeper.wake();
-    this.#aborter.abort(this.#over);
+    this.#aborter.abort(this.#abortReason);
   }
 
   get #isOpen(): boolean {
-    return this.#over === undefined && this.#ending === undefined;
+    return this.#abortReason === undefined && this.#ending === undefined;
   }
 
   /**
@@ -317,15 +318,15 @@ class Writer implements StreamWriter {
   async #run(): Promise<void> {
     if (this.#isRunning || !this.#isOpen) return;
     this.#isRunning = true;
-    const older = this.#others.get(this.#key);
-    this.#others.set(this.#key, this);
+    const older = this.#activeWriters.get(this.#key);
+    this.#activeWriters.set(this.#key, this);
     if (older !== undefined) older.#abort(ending("superseded"));
     const { host } = this.#start;
     const stopListening = host.on("state", () => this.#sleeper.wake());
     try {
-      while (this.#isOpen && (this.#hasNews || this.#idleAsks++ < STREAM_IDLE_ASKS)) {
-        if (!this.#hasNews) await this.#sleeper.sleep(STREAM_ASK_MS - PIECE_INTERVAL_MS);
-        if (this.#isOpen && this.#needsNextMessage) await this.#handOver();
+      while (this.#isOpen && (this.#hasUnsentText || this.#idlePolls++ < STREAM_IDLE_ASKS)) {
+        if (!this.#hasUnsentText) await this.#sleeper.sleep(STREAM_ASK_MS - PIECE_INTERVAL_MS);
+        if (this.#isOpen && this.#needsNextMessage) await this.#rollOver();
         await persist(host, (session) => this.#sendPiece(session), this.signal);
         if (this.#isOpen) await sleep(PIECE_INTERVAL_MS);
       }
@@ -334,11 +335,11 @@ class Writer implements StreamWriter {
       if (this.#isOpen) this.#abort(error.code === Code.TargetNotFound ? ending("stopped") : error);
     }
     stopListening();
-    if (this.#others.get(this.#key) === this) this.#others.delete(this.#key);
+    if (this.#activeWriters.get(this.#key) === this) this.#activeWriters.delete(this.#key);
     this.#isRunning = false;
   }
 
-  /** The text of the current message, if that is not full. */
+  /** The start of the remaining text that fits into the current message. */
   get #fitting(): string {
     return this.#bytes > this.#messages.most ? fitting(this.#text, this.#messages.most) : this.#text;
   }
@@ -346,30 +347,30 @@ class Writer implements StreamWriter {
   get #needsNextMessage(): boolean {
     // White space alone would make an empty next message.
     const isFull = !isBlank(this.#text.slice(this.#fitting.length));
-    return isFull || this.#isBetween || this.#handover !== undefined;
+    return isFull || this.#isBetweenMessages || this.#rollover !== undefined;
   }
 
   /** Finishes the current message, which is full, and begins the next one. Concurrent calls share the work. */
-  #handOver(): Promise<void> {
+  #rollOver(): Promise<void> {
     const work = async (): Promise<void> => {
-      if (!this.#isBetween) {
+      if (!this.#isBetweenMessages) {
         const full = fullPart(this.#text, this.#messages.most);
         await this.#messages.finish(full);
-        this.#isBetween = true;
+        this.#isBetweenMessages = true;
         // The text may have been replaced meanwhile.
         if (this.#text.startsWith(full)) {
-          this.#finished += full;
+          this.#finishedText += full;
           this.#text = this.#text.slice(full.length);
           this.#bytes = byteLength(this.#text);
         }
       }
       await this.#messages.begin(this.#start.last);
-      [this.#isBetween, this.#sent, this.#hasNews] = [false, undefined, true];
+      [this.#isBetweenMessages, this.#sent, this.#hasUnsentText] = [false, undefined, true];
     };
-    this.#handover ??= work().finally(() => {
-      this.#handover = undefined;
+    this.#rollover ??= work().finally(() => {
+      this.#rollover = undefined;
     });
-    return this.#handover;
+    return this.#rollover;
   }
 
   async #sendPiece(session: Session): Promise<void> {
@@ -378,32 +379,32 @@ class Writer implements StreamWriter {
     const from = this.#sent?.session === session ? this.#sent : { length: 0, bytes: 0 };
     const { group, seq, content } = this.#messages;
     // An empty piece only asks for the state, so an empty text is sent as the placeholder.
-    const isCleared = this.#hasNews && this.#text === "";
+    const isCleared = this.#hasUnsentText && this.#text === "";
     const whole = this.#fitting;
     const text = isCleared ? content.text : whole.slice(from.length);
     const value = create(AppendPieceSchema, { group, seq: BigInt(seq), offset: from.bytes, text });
-    const hadNews = this.#hasNews;
-    this.#hasNews = false;
+    const hadNews = this.#hasUnsentText;
+    this.#hasUnsentText = false;
     this.#sent = { session, length: whole.length, bytes: this.#bytes - byteLength(this.#text.slice(whole.length)) };
     try {
       const { length, streaming } = await session.request({ case: "appendPiece", value }, "appended");
       if (streaming === Streaming.STOPPED) this.#abort(ending("stopped"));
       else if (streaming === Streaming.FINISHED && this.#isOpen) this.#abort(ending("finished"));
-      else if (length < from.bytes) [this.#sent, this.#hasNews] = [undefined, true];
+      else if (length < from.bytes) [this.#sent, this.#hasUnsentText] = [undefined, true];
     } catch (error) {
       this.#sent = undefined;
-      this.#hasNews ||= hadNews;
+      this.#hasUnsentText ||= hadNews;
       throw error;
     }
   }
 
   async #finish(text: string | undefined): Promise<void> {
-    if (this.#over !== undefined && isEnding(this.#over)) return;
-    if (text === undefined && this.#over !== undefined) throw this.#over;
-    if (text !== undefined) this.#take(text, true);
-    this.#half = "";
+    if (this.#abortReason !== undefined && isEnding(this.#abortReason)) return;
+    if (text === undefined && this.#abortReason !== undefined) throw this.#abortReason;
+    if (text !== undefined) this.#applyPiece(text, true);
+    this.#highSurrogate = "";
     try {
-      while (this.#needsNextMessage) await this.#handOver();
+      while (this.#needsNextMessage) await this.#rollOver();
       await this.#messages.finish(this.#fitting);
     } catch (thrown) {
       const error = asError(thrown);

@@ -9,7 +9,7 @@ import type { Cipher, Store } from "./store.ts";
 type SealedFile = { readonly header: Uint8Array; readonly content: Blob };
 type Header = { readonly name?: string; readonly type: string };
 
-/** The key of a file is this name of its message, and its position there. */
+/** Returns the first part of the keys of a message's files. The second part is the index of the file. */
 export const fileOwner = (id: string): string => (id.startsWith(HANDED_OVER) ? id.slice(HANDED_OVER.length) : id);
 
 export const unsealJson = async <T>({ unseal }: Cipher, sealed: Uint8Array): Promise<T> =>
@@ -78,6 +78,7 @@ export async function readFiles(store: Store, id: string, count: number): Promis
   return files ?? [];
 }
 
+/** The range of keys of all files with this `fileOwner`. */
 export const filesOf = (owner: string): IDBKeyRange => IDBKeyRange.bound([owner], [owner, Infinity]);
 
 export async function deleteFiles(store: Store, id: string): Promise<void> {

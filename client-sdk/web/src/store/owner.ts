@@ -47,16 +47,16 @@ export class StoreOwner {
   /** Resolves when the store has saved the latest claim. */
   saved: Promise<void> | undefined;
   readonly #store: Store | undefined;
-  #decide!: (isOwner: boolean) => void;
-  #known: Owner | undefined;
+  #resolveVerdict!: (isOwner: boolean) => void;
+  #owner: Owner | undefined;
   #claim: Claim = {};
-  /** `assumed`: the store has opened without proof, because the client was offline. */
+  /** How far the store is unlocked. `assumed` means that it has opened without proof, because the client was offline. */
   #stage: "locked" | "assumed" | "open" = "locked";
 
   /** `user` is the option of that name. */
   constructor(store: Store | undefined, user: string | undefined) {
     this.#store = store;
-    this.verdict = new Promise((resolve) => (this.#decide = resolve));
+    this.verdict = new Promise((resolve) => (this.#resolveVerdict = resolve));
     this.restored = store === undefined ? Promise.resolve() : this.#restore(store, user);
   }
 
@@ -67,31 +67,31 @@ export class StoreOwner {
 
   /** Id of the user, from the store or the first session. */
   get user(): string | undefined {
-    return this.isAwaited || this.isForeign ? undefined : this.#known?.user;
+    return this.isAwaited || this.isForeign ? undefined : this.#owner?.user;
   }
 
   async #restore(store: Store, user: string | undefined): Promise<void> {
     await store.lock(this.verdict); // an earlier client may still be writing
-    [this.#known, this.#claim] = await Promise.all([store.owner(), store.claim()]);
+    [this.#owner, this.#claim] = await Promise.all([store.owner(), store.claim()]);
     const { bearer } = this.#claim;
-    if (this.#known === undefined && bearer === undefined) {
+    if (this.#owner === undefined && bearer === undefined) {
       // Nobody has used the store yet, unless it has failed to say so.
       if (!store.isShared && store.problem === undefined) this.#unlock("open");
-    } else if (user !== undefined && [this.#known?.user, bearer?.subject].includes(user)) {
-      this.#save({ ...this.#claim, isContested: false });
+    } else if (user !== undefined && [this.#owner?.user, bearer?.subject].includes(user)) {
+      this.#saveClaim({ ...this.#claim, isContested: false });
       this.#unlock("open");
     } else if (user !== undefined && bearer?.subject !== undefined) {
-      this.#save({ bearer, isContested: true });
+      this.#saveClaim({ bearer, isContested: true });
     }
   }
 
   #unlock(stage: "assumed" | "open"): void {
     if (this.isForeign) return;
     this.#stage = stage;
-    this.#decide(true);
+    this.#resolveVerdict(true);
   }
 
-  #save(claim: Claim): void {
+  #saveClaim(claim: Claim): void {
     if (JSON.stringify(claim) === JSON.stringify(this.#claim)) return;
     this.#claim = claim;
     this.saved = this.#store?.rememberClaim(claim);
@@ -107,12 +107,12 @@ export class StoreOwner {
     const [bearer, kept] = [bearerOf(token), this.#claim.bearer];
     if (this.#stage === "open") {
       // What this user writes before their first session must not show to the next one.
-      if (kept === undefined && this.#known === undefined) this.#save({ bearer, isContested: false });
+      if (kept === undefined && this.#owner === undefined) this.#saveClaim({ bearer, isContested: false });
       return;
     }
     const match = compareBearers(kept, bearer);
     if (match === "unknown") return;
-    this.#save({ ...this.#claim, isContested: match === "other" });
+    this.#saveClaim({ ...this.#claim, isContested: match === "other" });
     if (match === "same") return this.#unlock("open");
     // A locked store waits for a node, because one user can have several subjects.
     if (this.#stage === "locked") return;
@@ -135,7 +135,7 @@ export class StoreOwner {
     if (!this.isAwaited) return;
     if (!this.isForeign) await atMost(TOKEN_PATIENCE_MS + 2 * REACH_DEADLINE_MS, Promise.race([attempt, this.verdict]));
     this.isForeign ||= this.#stage === "locked";
-    this.#decide(false);
+    this.#resolveVerdict(false);
   }
 
   /** Ends the session and throws if the store belongs to another user. */
@@ -144,7 +144,7 @@ export class StoreOwner {
     const { cluster, user, visitor } = session.welcome;
     // A visitor has another id in each session.
     const id = user.length === 0 || visitor ? "" : userIdText(user);
-    const [known, store, bearer] = [this.#known, this.#store, bearerOf(session.token)];
+    const [known, store, bearer] = [this.#owner, this.#store, bearerOf(session.token)];
     const match = compareBearers(this.#claim.bearer, bearer);
     // Somebody may have written to the store without ever reaching a node.
     const isOtherUser = known === undefined ? this.isAwaited && match === "other" : known.user !== id;
@@ -153,14 +153,14 @@ export class StoreOwner {
       session.goodbye();
       this.isForeign = !this.isConfirmed;
       if (isOtherCluster) throw new OtherClusterError(known, cluster, match === "same");
-      this.#save({ ...this.#claim, isContested: true });
+      this.#saveClaim({ ...this.#claim, isContested: true });
       throw otherUserError();
     }
     if (known === undefined) {
-      this.#known = { cluster, user: id };
-      void store?.rememberOwner(this.#known);
+      this.#owner = { cluster, user: id };
+      void store?.rememberOwner(this.#owner);
     }
-    this.#save({ bearer, isContested: false });
+    this.#saveClaim({ bearer, isContested: false });
     this.#unlock("open");
     this.isConfirmed = true;
   }

@@ -31,7 +31,7 @@ export const any =
     return undefined;
   };
 
-/** The text has a word that passes this test. */
+/** The pattern for a text that has a word which passes `test`. */
 export const someWord =
   (test: (word: string) => boolean): Pattern =>
   ({ source, pieces }) => {
@@ -86,7 +86,7 @@ const placed =
 
 const isLinked = ({ pieces }: Place): boolean => !pieces.slice(1).some(({ gap }) => /\s/.test(gap));
 
-/** `Text.words` contains this. A space at an end demands that a word begins or ends there. */
+/** The pattern for a text whose `Text.words` contains `wanted`. A space at an end demands a word boundary there. */
 export const words = (wanted: string): Pattern => placed(wanted, () => true);
 
 /** Like `words`, but without spaces between them, as in an address. */

@@ -25,14 +25,14 @@ export interface Found {
    * 4: a part of a longer word.
    */
   readonly rank: number;
-  /** Its parts that match. */
+  /** The parts of the text that match. */
   readonly words: string[];
 }
 
 export interface Query {
-  /** The query has no word, such as one of only punctuation. */
+  /** Whether the query has no word, such as one of only punctuation. */
   readonly isEmpty: boolean;
-  /** The text must be in its search form. */
+  /** Returns how a text matches, if it does. The text must be in its search form. */
   find(text: string): Found | undefined;
 }
 

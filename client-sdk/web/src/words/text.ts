@@ -1,6 +1,6 @@
 /** Divides a text into words. The crate `client-sdk/words` has the same rules, and explains them. */
 
-/** Follows a word that was joined from two, such as `wifi-` from `wi-fi`. */
+/** The suffix that marks a word which was joined from two, such as `wifi-` from `wi-fi`. */
 export const JOINED = "-";
 
 const HAN = "\\u3400-\\u9fff\\uf900-\\ufaff\\u{20000}-\\u{3ffff}";
@@ -83,7 +83,7 @@ export function piecesOf(source: string): Piece[] {
   return pieces;
 }
 
-/** Two neighbours as one word, if people write them so too. */
+/** Returns two neighbouring pieces as one word, such as `wifi` for `wi-fi`. Undefined if people do not write them so. */
 export function joined(first: Piece, { word, gap }: Piece): string | undefined {
   return isJoiner(gap) && isLetters(first.word) && (isLetters(word) || /^\d+$/.test(word))
     ? first.word + word
