@@ -347,7 +347,7 @@ export class Folkmoot extends ClientRequests {
     if (group === undefined) return;
     this.#groups.delete(id);
     this.#used.delete(group);
-    this.#gate?.tell((engine) => engine.deactivated(id));
+    this.#gate?.tell((engine) => engine.trees.deactivated(id));
     group.shut(closedError("this group was closed"));
     this.#outbox.covered(id);
     if (this.#tabs?.uses(id) === true) return;

@@ -13,8 +13,6 @@ const WAIT_MAX_MS = 60_000;
 /** Entries that the store reads at once. */
 const PAGE = 500;
 
-type Timer = ReturnType<typeof setTimeout>;
-
 /** What this module needs of a store. */
 export interface ExpiringStore {
   /** Runs a write of the store. `erase` returns a row without its text. */
@@ -31,7 +29,7 @@ export interface ExpiringGroup {
   drop(seqs: ReadonlySet<number>): void;
 }
 
-const timers = new WeakMap<object, Timer>();
+const timers = new WeakMap<object, ReturnType<typeof setTimeout>>();
 /** What each group has last written to its store. */
 const written = new WeakMap<ExpiringGroup, string>();
 

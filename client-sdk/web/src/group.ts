@@ -16,7 +16,8 @@ import { Media } from "./media.ts";
 import { keepResponses } from "./kept_responses.ts";
 import { GroupOutbox } from "./group_outbox.ts";
 import { changeOwn, leaveOutHidden } from "./group_own.ts";
-import { GroupLive, type LiveOptions } from "./group_live.ts";
+import { GroupLive } from "./group_live.ts";
+import type { LiveOptions } from "./group_requests.ts";
 import { GroupRows } from "./group_rows.ts";
 import { LiveSettings, changeToWire, type GroupSettings, type SettingsChange } from "./group_settings.ts";
 import type { GroupHead, OpenOptions, OwnChange, QueuedPost, TextEdit } from "./group_types.ts";
@@ -32,7 +33,6 @@ import { checkPost, forwardedCopies, newMessageOf, toForward, withUploads, type 
 import { ReadPosition } from "./read_position.ts";
 import { ResponseRequests } from "./response_requests.ts";
 import { Roster, type Cursor, type Member } from "./roster.ts";
-import type { Own } from "./own.ts";
 import { clearedTo, type Notice } from "./own_values.ts";
 import { PresenceWatch } from "./presence.ts";
 import type { Session } from "./session.ts";
@@ -63,7 +63,6 @@ export class Group extends GroupLive {
   readonly opening: GroupOpening;
   /** @internal */
   readonly outbox: GroupOutbox;
-  readonly #bytes: Uint8Array;
   readonly #timeline: Timeline;
   readonly #sync: Sync;
   readonly #position: ReadPosition;
@@ -71,8 +70,6 @@ export class Group extends GroupLive {
   readonly #settings: Settings;
   readonly #live: LiveSettings;
   #unread = new UnreadCount();
-  readonly #own: Own;
-  readonly #need: () => Session;
   /** The draft and the notices that the application knows. */
   #draft = "";
   #notices: readonly Notice[] = [];
@@ -80,7 +77,6 @@ export class Group extends GroupLive {
   readonly #rows: GroupRows;
   readonly #tentative = new TentativeMessages();
   readonly #store: Store | undefined;
-  readonly #user: () => string | undefined;
   readonly #changed: () => void;
   readonly #advanced: () => void;
   /** Resolves when the group has its messages and its draft from the store. */
@@ -98,13 +94,9 @@ export class Group extends GroupLive {
   constructor(bytes: Uint8Array, options: LiveOptions, incoming: Group["incoming"]) {
     super(bytes, options);
     this.incoming = incoming;
-    this.#bytes = bytes;
     this.#store = options.store;
-    this.#own = options.own;
-    this.#need = options.need;
     this.#timeline = new Timeline(options.maxEntries);
     this.outbox = new GroupOutbox(this.id, options.outbox, this.#timeline);
-    this.#user = options.user;
     // The list of conversations has no row for a watched group.
     this.#changed = () => this.watching || options.changed();
     this.#advanced = () => this.watching || options.advanced();
@@ -146,7 +138,7 @@ export class Group extends GroupLive {
       error: (error) => this.emit("error", error),
       refused: (error) => this.#setLost(error),
       expiring: {
-        id: this.id, store: this.#store, now: () => this.#own.now(), entries: () => this.entries,
+        id: this.id, store: this.#store, now: () => this.options.own.now(), entries: () => this.entries,
         drop: (seqs) => (this.#unread.expire(this.entries, seqs), this.#timeline.drop(seqs), this.#view?.drop(seqs), this.threads.refresh()),
       },
       random: options.random,
@@ -187,14 +179,14 @@ export class Group extends GroupLive {
     };
     this.on("members", activateAsMember);
     this.on("watching", (watching) => (watching ? activateAsMember() : options.changed()));
-    this.restored = Promise.all([this.#restore(), this.#own.restored]).then(() => {});
+    this.restored = Promise.all([this.#restore(), this.options.own.restored]).then(() => {});
   }
 
   /** The loaded messages as users see them, with edits and recalls applied. */
   get view(): View {
     if (this.#view === undefined) {
       this.#view = new View();
-      if (!this.#own.isKnown || this.#own.get(this.id).hidden.length > 0) leaveOutHidden(this.#own, this.id, this.#view);
+      if (!this.options.own.isKnown || this.options.own.get(this.id).hidden.length > 0) leaveOutHidden(this.options.own, this.id, this.#view);
       this.#view.append(this.#timeline.entries, this.#timeline.first);
       this.outbox.fill(this.#view);
       void this.restored.then(() => this.#store && keepResponses(this.#store, this.id, this.view)); // they need their messages
@@ -213,14 +205,14 @@ export class Group extends GroupLive {
   }
   /** Whether the timeline includes the oldest entry that this user can read. */
   get complete(): boolean {
-    return this.#sync.complete || (this.#timeline.started && clearedTo(this.#own.get(this.id)) >= this.#timeline.first - 1);
+    return this.#sync.complete || (this.#timeline.started && clearedTo(this.options.own.get(this.id)) >= this.#timeline.first - 1);
   }
   /** Whether a message is in the archive, where it takes no reaction and no pin. */
   isArchived(seq: number): boolean {
     return seq <= this.#sync.archived;
   }
   /** @internal The first seq that this user can read, and the age at which entries expire. */
-  readonly bounds: () => [number, number | undefined] = () => [Math.max(this.#sync.start, clearedTo(this.#own.get(this.id)) + 1), this.#sync.keepFor];
+  readonly bounds: () => [number, number | undefined] = () => [Math.max(this.#sync.start, clearedTo(this.options.own.get(this.id)) + 1), this.#sync.keepFor];
   get head(): GroupHead {
     return this.#head;
   }
@@ -259,7 +251,7 @@ export class Group extends GroupLive {
   /** Id of this user; undefined before the first connection. */
   get me(): string | undefined {
     const user = this.#session?.welcome.user;
-    return user === undefined || user.length === 0 ? this.#user() : userIdText(user);
+    return user === undefined || user.length === 0 ? this.options.user() : userIdText(user);
   }
   /** Seq up to which this user has read on any device; undefined until a server has told it, or a read mark has moved it. */
   get readTo(): number | undefined {
@@ -269,17 +261,17 @@ export class Group extends GroupLive {
   get unread(): number {
     if (this.watching) return 0;
     const read = Math.max(this.#position.cursor?.count ?? 0, Number(this.#sync.deleted?.count ?? 0));
-    return this.#unread.between(read, this.#head.count, this.entries, this.#own.get(this.id));
+    return this.#unread.between(read, this.#head.count, this.entries, this.options.own.get(this.id));
   }
 
   /** What the user has written and not sent, on any device. It survives a reload if the client has a store. */
   get draft(): string {
-    return this.#own.draft(this.id);
+    return this.options.own.draft(this.id);
   }
 
   /** The lines that only this user sees, oldest first. */
   get notices(): readonly Notice[] {
-    return this.#own.get(this.id).notices.filter((notice) => notice.until > this.#own.now());
+    return this.options.own.get(this.id).notices.filter((notice) => notice.until > this.options.own.now());
   }
 
   /**
@@ -363,20 +355,20 @@ export class Group extends GroupLive {
    */
   setDraft(text: string): void {
     this.#draft = text;
-    this.#own.write(this.id, text);
+    this.options.own.write(this.id, text);
   }
 
   /** Deletes all current messages for this user, on all devices. Nobody else notices. */
   async clear(): Promise<void> {
     if (this.#head.seq === 0) await this.info();
-    this.#own.take(await this.requestQueue.keep({ clearTo: BigInt(this.#head.seq) }));
+    this.options.own.take(await this.requestQueue.keep({ clearTo: BigInt(this.#head.seq) }));
   }
 
   /** @internal The user keeps something else about this group. */
   kept(hidden: boolean): void {
-    if (hidden && this.#view !== undefined) leaveOutHidden(this.#own, this.id, this.#view);
+    if (hidden && this.#view !== undefined) leaveOutHidden(this.options.own, this.id, this.#view);
     if (this.#draft !== this.draft) this.emit("draft", (this.#draft = this.draft));
-    const { notices } = this.#own.get(this.id);
+    const { notices } = this.options.own.get(this.id);
     if (this.#notices === notices) return;
     this.#notices = notices;
     this.emit("notices", this.notices);
@@ -418,12 +410,12 @@ export class Group extends GroupLive {
 
   /** Changes settings of the group. Resolves when a server has accepted this. Rejects after 30 seconds without success. */
   async set(change: SettingsChange): Promise<void> {
-    await this.#refreshSettings(this.requestQueue.add({ case: "changeSettings", value: { group: this.#bytes, change: changeToWire(change) } }, "sent"));
+    await this.#refreshSettings(this.requestQueue.add({ case: "changeSettings", value: { group: this.idBytes, change: changeToWire(change) } }, "sent"));
   }
 
   /** Replaces your own data of the group: at most 1 KiB as JSON; null removes it. For admins. Resolves and rejects like `set`. */
   async setData(data: AppData | null): Promise<void> {
-    await this.#refreshSettings(this.requestQueue.add({ case: "setGroupData", value: { group: this.#bytes, data: dataToWire(data) } }, "sent"));
+    await this.#refreshSettings(this.requestQueue.add({ case: "setGroupData", value: { group: this.idBytes, data: dataToWire(data) } }, "sent"));
   }
 
   async #refreshSettings(change?: Promise<unknown>): Promise<void> {
@@ -439,7 +431,7 @@ export class Group extends GroupLive {
    * `folder` has at most 32 characters; an empty one takes the group out of its folder. `unreadFrom` goes with `markedUnread`.
    */
   setOwn(change: OwnChange): Promise<void> {
-    return changeOwn(this.#own, this.requestQueue, this.#settings, this.id, change);
+    return changeOwn(this.options.own, this.requestQueue, this.#settings, this.id, change);
   }
 
   /** Loads `limit` older entries, and more until 50 are messages outside of threads, at most 5,000. Returns whether there may be more. Rejects with a FolkmootError. */
@@ -591,7 +583,7 @@ export class Group extends GroupLive {
     this.outbox.checkedIn = answer && session;
     this.#outside = answer === undefined;
     // A node could put plain texts into the `Opening` of an encrypted conversation.
-    if (answer !== undefined) void this.#readState(session, answer, isEncrypted(this.#bytes) ? undefined : answer.opening);
+    if (answer !== undefined) void this.#readState(session, answer, isEncrypted(this.idBytes) ? undefined : answer.opening);
   }
 
   /** Reads what the log and the `Opening` do not contain, after the server has activated the group. */
@@ -614,7 +606,7 @@ export class Group extends GroupLive {
 
   /** A request for the row notes a delivery in a small group. Only the gate knows which line an encrypted one may show. */
   get #computesRow(): boolean {
-    return (this.memberCount ?? 0) > DELIVERY_GROUP && !isEncrypted(this.#bytes);
+    return (this.memberCount ?? 0) > DELIVERY_GROUP && !isEncrypted(this.idBytes);
   }
 
   /** @internal Stops using the session, which has ended. */
@@ -716,7 +708,7 @@ export class Group extends GroupLive {
   /** @internal */
   protected need(): Session {
     if (this.#stopped !== undefined) throw this.#stopped;
-    return this.#session ?? this.#need();
+    return this.#session ?? this.options.need();
   }
 
   #appended(entries: readonly Entry[]): void {

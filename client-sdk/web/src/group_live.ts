@@ -5,9 +5,8 @@ import { asError, Code, type FolkmootError, ignorable } from "./errors.ts";
 import type { Activated } from "./gen/folkmoot/v1/client_pb.ts";
 import type { Signals } from "./gen/folkmoot/v1/live_pb.ts";
 import { GroupRequests } from "./group_requests.ts";
-import type { GroupOptions, OpenOptions } from "./group_types.ts";
+import type { OpenOptions } from "./group_types.ts";
 import { userIdOrEmpty } from "./ids.ts";
-import type { IncomingHost } from "./incoming/host.ts";
 import { WATCH_AGAIN_MAX_MS, WATCH_AGAIN_MS } from "./limits.ts";
 import type { GrowingTexts } from "./live/growing_texts.ts";
 import type { CountSender } from "./live/requests.ts";
@@ -15,17 +14,8 @@ import type { StreamOptions, StreamPost, StreamWriter } from "./live/types.ts";
 import type { Session } from "./session.ts";
 import type { View } from "./view.ts";
 
-/**
- * The options of a group, plus `host`. A stream writer can outlive its `Group`, so it gets the client's sessions from
- * `host`.
- */
-export type LiveOptions = GroupOptions & { readonly host: IncomingHost };
-
 /** A base class of `Group`, with the methods for live rooms. */
 export abstract class GroupLive extends GroupRequests {
-  readonly #bytes: Uint8Array;
-  readonly #host: IncomingHost;
-  readonly #random: () => number;
   #wanted: OpenOptions = {};
   /** The session in which the group is active. */
   #session: Session | undefined;
@@ -42,13 +32,6 @@ export abstract class GroupLive extends GroupRequests {
    */
   #refusals = 0;
   #retryTimer: ReturnType<typeof setTimeout> | undefined;
-
-  constructor(bytes: Uint8Array, options: LiveOptions) {
-    super(bytes, options);
-    this.#bytes = bytes;
-    this.#host = options.host;
-    this.#random = options.random;
-  }
 
   abstract flush(): Promise<void>;
 
@@ -72,7 +55,7 @@ export abstract class GroupLive extends GroupRequests {
       throw new TypeError("a count needs a name and a whole number above 0");
     const report = (error: unknown): void => this.emit("error", asError(error));
     import("./live/requests.ts").then(({ CountSender }) => {
-      this.#counts ??= new CountSender(this.#bytes, () => this.#session, report);
+      this.#counts ??= new CountSender(this.idBytes, () => this.#session, report);
       this.#counts.add(name, count);
     }, report);
   }
@@ -85,7 +68,7 @@ export abstract class GroupLive extends GroupRequests {
   sendValue(name: string, value: string): Promise<void> {
     return ignorable(
       import("./live/requests.ts").then(({ sendValue }) =>
-        sendValue(this.need(), this.#bytes, name, value, this.watching),
+        sendValue(this.need(), this.idBytes, name, value, this.watching),
       ),
     );
   }
@@ -95,12 +78,18 @@ export abstract class GroupLive extends GroupRequests {
    * connection, but is not saved in the store.
    */
   async stream(post: StreamPost = {}, { signal }: StreamOptions = {}): Promise<StreamWriter> {
-    return (await import("./live/writer.ts")).streamInGroup(this.#host, this.#bytes, post, this.flush(), signal);
+    return (await import("./live/writer.ts")).streamInGroup(
+      this.options.host,
+      this.idBytes,
+      post,
+      this.flush(),
+      signal,
+    );
   }
 
   /** Ends a streamed message with its text so far. For its writer, the user whom it answers, and admins. */
   async stopStream(seq: number): Promise<void> {
-    await (await import("./live/requests.ts")).stopStream(this.need(), this.#bytes, seq);
+    await (await import("./live/requests.ts")).stopStream(this.need(), this.idBytes, seq);
   }
 
   /** @internal Turns on the given options, and keeps those that are on already. */
@@ -143,7 +132,7 @@ export abstract class GroupLive extends GroupRequests {
     this.setActive();
     if (this.#wanted.watch && why.code === Code.NotFound) {
       const longest = Math.min(WATCH_AGAIN_MAX_MS, WATCH_AGAIN_MS * 2 ** this.#refusals++);
-      this.#retryTimer = setTimeout(activate, (longest * (1 + this.#random())) / 2);
+      this.#retryTimer = setTimeout(activate, (longest * (1 + this.options.random())) / 2);
     }
     if (this.#viewers === undefined) return;
     this.#viewers = undefined;
@@ -184,7 +173,7 @@ export abstract class GroupLive extends GroupRequests {
     const view = this.#view;
     if (this.#growingTexts === undefined && view?.messages.some(({ streaming }) => streaming === "writing")) {
       this.#growingTexts = import("./live/growing_texts.ts").then(
-        ({ GrowingTexts }) => new GrowingTexts(this.#bytes, view, () => this.#session, this.#missedUpToSeq),
+        ({ GrowingTexts }) => new GrowingTexts(this.idBytes, view, () => this.#session, this.#missedUpToSeq),
       );
     }
     // If the module cannot be loaded now, the next change tries again.

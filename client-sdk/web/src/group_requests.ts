@@ -5,6 +5,7 @@ import { whenOpen } from "./first_session.ts";
 import type { GroupSettings } from "./group_settings.ts";
 import type { GroupEvents, GroupOptions } from "./group_types.ts";
 import { groupIdText, newClientMsgId, userIdBytes } from "./ids.ts";
+import type { IncomingHost } from "./incoming/host.ts";
 import { HIDE_AT_ONCE } from "./limits.ts";
 import type {
   MemberPage,
@@ -17,27 +18,34 @@ import type {
 } from "./members.ts";
 import { findMembers, findReactors, findReaders, readReceipts } from "./members.ts";
 import { readMessages, readSeqAt, readShownReplies, type ThreadPage, type ThreadQuery } from "./messages.ts";
-import type { Own } from "./own.ts";
 import { isHidden } from "./own_values.ts";
 import { RequestQueue } from "./request_queue.ts";
 import type { Session } from "./session.ts";
 import { untilAnswered } from "./until_answered.ts";
 import type { Message } from "./view.ts";
 
+/**
+ * The options of a group, plus `host`. A stream writer can outlive its `Group`, so it gets the client's sessions from
+ * `host`.
+ */
+export type LiveOptions = GroupOptions & { readonly host: IncomingHost };
+
 /** A base class of `Group`, with the methods that only send requests. */
 export abstract class GroupRequests extends Emitter<GroupEvents> {
   readonly id: string;
   /** @internal */
   protected readonly requestQueue: RequestQueue;
-  readonly #bytes: Uint8Array;
-  readonly #own: Own;
+  /** @internal */
+  protected readonly idBytes: Uint8Array;
+  /** @internal */
+  protected readonly options: LiveOptions;
 
-  constructor(bytes: Uint8Array, options: GroupOptions) {
+  constructor(bytes: Uint8Array, options: LiveOptions) {
     super();
     this.id = groupIdText(bytes);
     this.requestQueue = new RequestQueue(bytes, options.random);
-    this.#bytes = bytes;
-    this.#own = options.own;
+    this.idBytes = bytes;
+    this.options = options;
   }
 
   abstract settings(): Promise<GroupSettings>;
@@ -50,7 +58,7 @@ export abstract class GroupRequests extends Emitter<GroupEvents> {
   /** Deletes messages for this user, on all devices. Nobody else notices. Resolves and rejects like `set`. */
   async hide(seqs: readonly number[]): Promise<void> {
     for (const some of chunks(seqs, HIDE_AT_ONCE)) {
-      this.#own.take(await this.requestQueue.keep({ hide: some.map(BigInt) }));
+      this.options.own.take(await this.requestQueue.keep({ hide: some.map(BigInt) }));
     }
   }
 
@@ -60,13 +68,13 @@ export abstract class GroupRequests extends Emitter<GroupEvents> {
    */
   async tell(user: string, text: string): Promise<void> {
     const clientMsgId = newClientMsgId((await whenOpen(this.need())).stamp);
-    const value = { group: this.#bytes, clientMsgId, user: userIdBytes(user), text };
+    const value = { group: this.idBytes, clientMsgId, user: userIdBytes(user), text };
     await untilAnswered(() => this.need().request({ case: "tellMember", value }, "ok"));
   }
 
   /** Closes a poll for good. Only its author and admins can do this. */
   async closePoll(seq: number): Promise<void> {
-    await this.requestQueue.add({ case: "endPoll", value: { group: this.#bytes, seq: BigInt(seq) } }, "ok");
+    await this.requestQueue.add({ case: "endPoll", value: { group: this.idBytes, seq: BigInt(seq) } }, "ok");
   }
 
   /**
@@ -74,14 +82,14 @@ export abstract class GroupRequests extends Emitter<GroupEvents> {
    * late. A second call returns the same share.
    */
   async take(seq: number): Promise<number | undefined> {
-    const value = { group: this.#bytes, seq: BigInt(seq) };
+    const value = { group: this.idBytes, seq: BigInt(seq) };
     const { cents } = await this.requestQueue.add({ case: "takeShare", value }, "taken");
     return cents === 0n ? undefined : Number(cents);
   }
 
   /** Lists the members who reacted to a message, voted in its poll or took a share of its red packet, one page at a time. */
   async reactors(seq: number, wanted: ReactorQuery = {}): Promise<ReactorPage> {
-    return findReactors(this.need(), this.#bytes, seq, wanted);
+    return findReactors(this.need(), this.idBytes, seq, wanted);
   }
 
   /**
@@ -89,16 +97,16 @@ export abstract class GroupRequests extends Emitter<GroupEvents> {
    * in the view have reactions.
    */
   async thread(root: number, wanted: ThreadQuery = {}): Promise<ThreadPage> {
-    return readShownReplies(this.need(), this.#bytes, root, wanted, (messages) => {
+    return readShownReplies(this.need(), this.idBytes, root, wanted, (messages) => {
       const latest = messages.map((message) => this.loaded(message.seq) ?? message);
-      return latest.filter((message) => !message.recalled && !isHidden(this.#own.get(this.id), message.seq));
+      return latest.filter((message) => !message.recalled && !isHidden(this.options.own.get(this.id), message.seq));
     });
   }
 
   /** Returns any message of the group, such as a quoted one. It comes from the view or, without reactions, from a server. */
   async message(seq: number): Promise<Message | undefined> {
-    if (isHidden(this.#own.get(this.id), seq)) return undefined;
-    return this.loaded(seq) ?? (await readMessages(this.need(), this.#bytes, [seq]))[0];
+    if (isHidden(this.options.own.get(this.id), seq)) return undefined;
+    return this.loaded(seq) ?? (await readMessages(this.need(), this.idBytes, [seq]))[0];
   }
 
   /**
@@ -107,32 +115,32 @@ export abstract class GroupRequests extends Emitter<GroupEvents> {
    */
   async around(seq: number, reach = 25): Promise<readonly Message[]> {
     const seqs = Array.from({ length: 2 * reach + 1 }, (_, at) => seq - reach + at).filter((near) => near > 0);
-    const own = this.#own.get(this.id);
-    return (await readMessages(this.need(), this.#bytes, seqs)).filter((message) => !isHidden(own, message.seq));
+    const own = this.options.own.get(this.id);
+    return (await readMessages(this.need(), this.idBytes, seqs)).filter((message) => !isHidden(own, message.seq));
   }
 
   /** Finds the seq of the first entry at or after a time in milliseconds since 1970, or else of the newest one. */
   async seqAt(time: number): Promise<number | undefined> {
-    return readSeqAt(this.need(), this.#bytes, time);
+    return readSeqAt(this.need(), this.idBytes, time);
   }
 
   /** Reads the pinned messages, the latest first. */
   async pinned(): Promise<readonly Message[]> {
     const { pins } = this.knownSettings ?? (await this.settings());
     if (pins.length === 0) return [];
-    const messages = await readMessages(this.need(), this.#bytes, pins);
-    const own = this.#own.get(this.id);
+    const messages = await readMessages(this.need(), this.idBytes, pins);
+    const own = this.options.own.get(this.id);
     return messages.filter((message) => !message.recalled && !isHidden(own, message.seq)).reverse();
   }
 
   /** Finds members by the start of their nick, by their role or by their ids, one page at a time. */
   async findMembers(wanted: MemberQuery = {}): Promise<MemberPage> {
-    return findMembers(this.need(), this.#bytes, wanted);
+    return findMembers(this.need(), this.idBytes, wanted);
   }
 
   /** For each of at most 100 entries, counts the members who have read it, including its sender. */
   async receipts(seqs: readonly number[]): Promise<Receipts> {
-    return readReceipts(this.need(), this.#bytes, seqs);
+    return readReceipts(this.need(), this.idBytes, seqs);
   }
 
   /**
@@ -140,6 +148,6 @@ export abstract class GroupRequests extends Emitter<GroupEvents> {
    * lists the members who can see the entry but have not read it, in groups of up to 10,000 members.
    */
   async readers(seq: number, wanted: ReaderQuery = {}): Promise<ReaderPage> {
-    return findReaders(this.need(), this.#bytes, seq, wanted);
+    return findReaders(this.need(), this.idBytes, seq, wanted);
   }
 }

@@ -6,7 +6,6 @@ import { type Entry, readEntry } from "./entry.ts";
 import { asError } from "./errors.ts";
 import { type ExpiringGroup, expireGroup } from "./expiry.ts";
 import { GetMessagesSchema } from "./gen/folkmoot/v1/client_pb.ts";
-import { GetResponsesSchema } from "./gen/folkmoot/v1/responses_pb.ts";
 import type { Group } from "./group.ts";
 import { groupIdBytes } from "./ids.ts";
 import { LIST_PAUSE_MS, MESSAGES_AT_ONCE } from "./limits.ts";
@@ -160,8 +159,7 @@ export class HistoryWindow extends Emitter<HistoryWindowEvents> {
    */
   async #readResponses(from: number, to: number): Promise<() => void> {
     const asked = { from, to, since: this.#view.moment };
-    const group = groupIdBytes(this.#group.id);
-    const value = create(GetResponsesSchema, { group, from: BigInt(from), to: BigInt(to) });
+    const value = { group: groupIdBytes(this.#group.id), from: BigInt(from), to: BigInt(to) };
     const answer = await this.#client.request({ case: "getResponses", value }, "responses");
     return () => this.#view.respond(answer, asked);
   }

@@ -47,16 +47,13 @@ export async function mediaRequest(access: MediaAccess, path: string, request: M
     const base = access.base();
     if (base === undefined) throw disconnected("not connected now");
     const headers = { authorization: `Bearer ${await access.token(renew)}`, ...request.headers };
+    const send = request.progress !== undefined && "XMLHttpRequest" in globalThis ? sendWithProgress : fetchAll;
     const response = await send(base + path, { ...request, headers });
     if (response.status < 400 || (response.status === 404 && request.mayMiss === true)) return response;
     if (response.status === 413 && request.mayBeTooLarge === true) return response;
     if (response.status === 401 && !renew) continue;
     throw errorOf(response);
   }
-}
-
-function send(url: string, request: MediaRequest): Promise<MediaResponse> {
-  return request.progress !== undefined && "XMLHttpRequest" in globalThis ? sendWithProgress(url, request) : fetchAll(url, request);
 }
 
 async function fetchAll(url: string, { method, headers, body, signal, progress }: MediaRequest): Promise<MediaResponse> {

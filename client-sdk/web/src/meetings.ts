@@ -1,9 +1,7 @@
 /** Groups made face to face: people nearby type the same four digits, see each other, and enter one group. */
-import { create } from "@bufbuild/protobuf";
 import { fullJitter, withRetries } from "./backoff.ts";
 import { Emitter } from "./emitter.ts";
 import { asError, type FolkmootError } from "./errors.ts";
-import { LeaveMeetingSchema } from "./gen/folkmoot/v1/nearby_pb.ts";
 import type { Group } from "./group.ts";
 import { groupIdText, userIdText } from "./ids.ts";
 import { ENTER_MS, MEETING_ASK_MS, MEETING_MS } from "./limits.ts";
@@ -90,13 +88,8 @@ export class Meeting extends Emitter<MeetingEvents> {
   leave(): void {
     if (this.over) return;
     this.#stop();
-    const value = create(LeaveMeetingSchema, this.#where);
-    try {
-      // If it fails, the user disappears after ten seconds.
-      this.#host.session().request({ case: "leaveMeeting", value }, "ok").catch(() => {});
-    } catch {
-      // disconnected
-    }
+    const leave = async () => this.#host.session().request({ case: "leaveMeeting", value: this.#where }, "ok");
+    leave().catch(() => {}); // the user then disappears after ten seconds
   }
 
   async #ask(): Promise<void> {

@@ -1,9 +1,7 @@
 /** The requests with which the records of the outbox reach a server. */
-import { create } from "@bufbuild/protobuf";
 import { type Act, act, encodeBody } from "./act.ts";
 import { dataFromWire } from "./app_data.ts";
 import { asError, disconnected } from "./errors.ts";
-import { HistorySchema } from "./gen/folkmoot/v1/client_pb.ts";
 import { JoinBodySchema, Kind } from "./gen/folkmoot/v1/entry_pb.ts";
 import { groupIdBytes, hex } from "./ids.ts";
 import { joinBy } from "./invites.ts";
@@ -90,7 +88,7 @@ export async function transmit(session: Session, record: Waiting, follows?: Uint
 
 /** Whether the server's log has this entry. True if it can no longer tell, because the entry has expired. */
 export async function isInLog(session: Session, group: string, { seq, chain }: Anchor): Promise<boolean> {
-  const value = create(HistorySchema, { group: groupIdBytes(group), after: BigInt(seq), limit: 1 });
+  const value = { group: groupIdBytes(group), after: BigInt(seq), limit: 1 };
   const { head, covers, chainBefore, gone } = await session.request({ case: "history", value }, "log");
   if (head !== undefined && head.seq <= seq) return hex(head.chain) === chain;
   return gone || Number(covers?.from) !== seq + 1 || chainBefore.length === 0 || hex(chainBefore) === chain;

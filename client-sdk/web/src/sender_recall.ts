@@ -1,10 +1,8 @@
 /** Recalls what one user has recently written in a group, such as the spam of somebody who was banned. For admins. */
-import { create } from "@bufbuild/protobuf";
 import { fullJitter, sleep } from "./backoff.ts";
 import type { Folkmoot } from "./client.ts";
 import { readEntry } from "./entry.ts";
 import { asError, Code } from "./errors.ts";
-import { HistorySchema } from "./gen/folkmoot/v1/client_pb.ts";
 import { groupIdBytes } from "./ids.ts";
 import { LARGE_PAGE } from "./limits.ts";
 import type { Signal } from "./platform/platform.ts";
@@ -69,7 +67,7 @@ export class SenderRecall {
 
   async #readPage(): Promise<void> {
     const group = groupIdBytes(this.#group);
-    const value = create(HistorySchema, { group, before: BigInt(this.#before), limit: LARGE_PAGE, backward: true });
+    const value = { group, before: BigInt(this.#before), limit: LARGE_PAGE, backward: true };
     const page = await this.#client.request({ case: "history", value }, "log");
     const entries = page.entries.map((sealed) => readEntry(sealed));
     for (const { kind, header } of entries) if (kind === "recall") this.#alreadyRecalled.add(Number(header.target));

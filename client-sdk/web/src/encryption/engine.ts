@@ -34,11 +34,11 @@ function encryptedGroupOf({ value }: Request | PushBody): string | undefined {
 export class Engine {
   readonly encryption: Api;
   readonly device: Device;
+  readonly trees: Trees;
   readonly #context: Context;
   readonly #keyring: Keyring;
   readonly #readers: Readers;
   readonly #opener: Opener;
-  readonly #trees: Trees;
   readonly #sweep: Sweep;
   readonly #inbound: Inbound;
   readonly #outbound: Outbound;
@@ -62,17 +62,17 @@ export class Engine {
     const chosen = new Chosen(context);
     this.#context = context;
     this.device = device;
-    this.#keyring = new Keyring(context, device, (group) => this.#trees.updateSoon(group));
-    this.#readers = new Readers(context, (group) => this.#trees.update(group));
+    this.#keyring = new Keyring(context, device, (group) => this.trees.updateSoon(group));
+    this.#readers = new Readers(context, (group) => this.trees.update(group));
     this.#opener = new Opener(context, device, this.#keyring, this.#readers, async (group, leaves) => {
-      for (const { seq } of leaves) this.#trees.sawLeave(group, Number(seq));
+      for (const { seq } of leaves) this.trees.sawLeave(group, Number(seq));
       await chosen
         .outdate(group, ({ user, at }) =>
           leaves.some(({ subject, hlc }) => hlcMillis(hlc) > at && sameBytes(subject, userIdBytes(user))),
         )
         .catch(() => context.log("cannot end the choices of those who have left", group));
     });
-    this.#trees = new Trees(context, device, chosen, {
+    this.trees = new Trees(context, device, chosen, {
       learned: async (group, keys) => {
         if (await this.#keyring.keep(group, keys)) this.#opener.retry(group);
       },
@@ -84,10 +84,10 @@ export class Engine {
       changed: (group, isUnfit) => this.encryption.calls.changed(group, isUnfit),
       left: (group, seq) => this.encryption.calls.left(group, seq),
     });
-    this.#sweep = new Sweep(context, device, this.#trees, chosen, () => this.encryption.emit("change", undefined));
+    this.#sweep = new Sweep(context, device, this.trees, chosen, () => this.encryption.emit("change", undefined));
     this.#inbound = new Inbound(context, device, this.#opener);
-    this.#outbound = new Outbound(context, device, this.#trees, this.#opener, chosen);
-    this.encryption = new Api(context, device, this.#trees, this.#sweep, this.#opener, this.#keyring, chosen);
+    this.#outbound = new Outbound(context, device, this.trees, this.#opener, chosen);
+    this.encryption = new Api(context, device, this.trees, this.#sweep, this.#opener, this.#keyring, chosen);
     context.timers.run("load the keys", 0, () => device.load());
   }
 
@@ -103,11 +103,7 @@ export class Engine {
   activated(group: string, isResumed: boolean): void {
     if (!isEncrypted(group)) return;
     if (!isResumed) this.#opener.forget(group);
-    this.#trees.activated(group, isResumed);
-  }
-
-  deactivated(group: string): void {
-    this.#trees.deactivated(group);
+    this.trees.activated(group, isResumed);
   }
 
   /** Handles what a push says about keys, without waiting for earlier pushes to be decrypted. */
@@ -115,13 +111,13 @@ export class Engine {
     if (body.case === "tentative") this.#outbound.settled(groupIdText(body.value.group), body.value.settled);
     if (body.case === "bump") this.#sweep.bumped(groupIdText(body.value.group));
     if (body.case === "bump" && body.value.head !== undefined && isEncrypted(body.value.group))
-      this.#trees.bumped(groupIdText(body.value.group), body.value.head);
+      this.trees.bumped(groupIdText(body.value.group), body.value.head);
     if (body.case !== "keysChanged" && body.case !== "gap" && body.case !== "accessLost") return;
     const group = groupIdText(body.value.group);
-    this.#trees.changed(group);
+    this.trees.changed(group);
     if (!isSelfGroup(group)) return;
     this.device.invalidate();
-    this.#trees.allChanged();
+    this.trees.allChanged();
     this.#refreshAfter(0);
   }
 
@@ -169,7 +165,7 @@ export class Engine {
     await this.#inbound.open(body, group);
     // Also watch the entries: a `keysChanged` push can be dropped silently, but an entry cannot.
     if (group !== undefined && body.case === "deliver" && body.value.entries.some(changesKeys))
-      this.#trees.changed(group);
+      this.trees.changed(group);
     const { store } = this.#context.host.options;
     if (store === undefined || group === undefined || (body.case !== "deliver" && body.case !== "log")) return;
     // The newest stored page has changed. Reading it now caches its verification, so that the conversation opens fast
@@ -208,7 +204,7 @@ export class Engine {
     if (this.#checkedFor !== `${state} ${generation}`) {
       this.#checkedFor = `${state} ${generation}`;
       this.#opener.retryAll();
-      this.#trees.allChanged();
+      this.trees.allChanged();
       this.#sweep.runInBackground();
     }
     if (this.device.linkAskedAt !== undefined) this.#refreshAfter(pollInterval(this.device.linkAskedAt));

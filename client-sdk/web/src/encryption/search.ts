@@ -26,8 +26,6 @@ const DAY_MS = 86_400_000;
 
 type Test = (message: Message) => boolean;
 
-const invalid = (why: string): FolkmootError => refusalError(Code.Invalid, why);
-
 /** Returns a function that says how a message matches the search, if it does. */
 function parse(search: Search, me: string): (message: Message) => Found | undefined {
   const words: string[] = [];
@@ -63,7 +61,8 @@ export async function searchLog(context: Context, opener: Opener, search: Search
   const find = parse(search, userIdText(needSession(context).welcome.user));
   const limit = Math.min(search.limit || PAGE_MESSAGES, MESSAGES_AT_ONCE);
   let before = Number(new TextDecoder().decode(search.page));
-  if (!Number.isSafeInteger(before) || before < 0) throw invalid("page: must be `next` of the previous page");
+  if (!Number.isSafeInteger(before) || before < 0)
+    throw refusalError(Code.Invalid, "page: must be `next` of the previous page");
   const hits: SearchHit[] = [];
   for (let pages = 0; pages < LOG_PAGES && hits.length < limit && before !== 1; pages++) {
     const value = { group: search.group, before: BigInt(before), limit: LARGE_PAGE, backward: true };

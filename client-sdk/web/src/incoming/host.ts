@@ -1,5 +1,5 @@
 /** What the stream of new messages needs from its client, and helpers that retry requests across reconnects. */
-import { fullJitter } from "../backoff.ts";
+import { fullJitter, Sleeper } from "../backoff.ts";
 import type { ConnectOptions } from "../client_types.ts";
 import { Code, canSucceedLater, closedError, FolkmootError } from "../errors.ts";
 import type { PushBody, Session } from "../session.ts";
@@ -31,18 +31,13 @@ export const retryPause = (host: IncomingHost, attempt: number, error?: Folkmoot
 
 /** Waits until the connection changes, or `ms` have passed. Rejects instead once `signal` is aborted. */
 async function connectionChange(host: IncomingHost, signal: IncomingOptions["signal"], ms?: number): Promise<void> {
-  await new Promise<void>((resolve) => {
-    const end = (): void => {
-      clearTimeout(timer);
-      for (const stop of stops) stop();
-      signal?.removeEventListener("abort", end);
-      resolve();
-    };
-    const timer = ms === undefined ? undefined : setTimeout(end, ms);
-    const stops = [host.on("state", end), host.on("welcome", end)];
-    signal?.addEventListener("abort", end);
-    if (signal?.aborted) end();
-  });
+  const sleeper = new Sleeper();
+  const wake = (): void => sleeper.wake();
+  const stops = [host.on("state", wake), host.on("welcome", wake)];
+  signal?.addEventListener("abort", wake);
+  if (!signal?.aborted) await sleeper.sleep(ms);
+  for (const stop of stops) stop();
+  signal?.removeEventListener("abort", wake);
   if (signal?.aborted) throw closedError("the signal was aborted");
 }
 

@@ -2,9 +2,7 @@
  * A streamed message of somebody else arrives with the edit that ends or interrupts it. That edit is its position, so
  * a restart needs to remember nothing about messages that are still being written.
  */
-import { create } from "@bufbuild/protobuf";
 import { type Entry, readEntry } from "../entry.ts";
-import { GetMessagesSchema } from "../gen/folkmoot/v1/client_pb.ts";
 import { groupIdBytes } from "../ids.ts";
 import type { Session } from "../session.ts";
 import { type Message, View } from "../view.ts";
@@ -22,7 +20,7 @@ export async function withEndedMessages(
   entries: readonly Entry[],
 ): Promise<readonly Entry[]> {
   const read = async (edit: Entry): Promise<void> => {
-    const value = create(GetMessagesSchema, { group: groupIdBytes(group), seqs: [edit.header.target] });
+    const value = { group: groupIdBytes(group), seqs: [edit.header.target] };
     const found = await session.request({ case: "getMessages", value }, "messages");
     const recalls = found.changes.map(readEntry).filter(({ kind }) => kind === "recall");
     const view = new View();
