@@ -20,13 +20,20 @@ export function PendingMenu({
 }) {
   const chat = useChat();
   const { text, thread } = unsent;
-  /** Cancels the message. Returns false if it was sent while the menu was open, or is a red packet that may be paid. */
+  /** Cancels the message. Returns false if it was sent or removed while the menu was open. */
   const remove = (): boolean => {
     const wasAttempted = unsent.state === "sending" && unsent.clientMsgId !== undefined;
-    const isRemoved = group.cancel(unsent);
-    if (!isRemoved) tell(unsent.error ? reason(unsent.error) : words().alreadySent, undefined, unsent.error && t.close);
-    else if (wasAttempted) tell(words().maybeSent);
-    return isRemoved;
+    if (group.cancel(unsent)) {
+      if (wasAttempted) tell(words().maybeSent);
+      return true;
+    }
+    // A red packet or a command for a bot is removed too, but cannot be recalled if it has arrived.
+    if (unsent.error?.name === "outcome_unknown") {
+      tell(words().cannotRecall, undefined, t.close);
+      return true;
+    }
+    tell(unsent.error ? reason(unsent.error) : words().alreadySent, undefined, unsent.error && t.close);
+    return false;
   };
   const edit = (): void => void (hasComposer(group, thread) && remove() && takeBack(chat, group, unsent));
   return (
