@@ -50,6 +50,20 @@ for (const [what, text, packet] of [
     assert.equal(item.clientMsgId, undefined);
     assert.deepEqual([outbox.cancel(item), item.error?.name], [false, "outcome_unknown"]);
   });
+
+  test(`${what} that an offline user cancels is removed and never sent`, async (t) => {
+    const { w, open, kinds } = browser(t);
+    const { client, group, store } = await open();
+    w.network.down.add("ws://a");
+    w.network.cut();
+    await eventually(() => client.state !== "online", "the lost connection");
+    const [unsent, later] = [group.post({ text, ...(packet && { packet }) }), group.send("later")];
+    assert.deepEqual([group.cancel(unsent), unsent.error?.name, group.outgoing], [false, "outcome_unknown", [later]]);
+    w.network.down.clear();
+    await client.flush();
+    await store.written;
+    assert.deepEqual([kinds(), await later.done, await store.unsent()], [["message"], 3, []]);
+  });
 }
 
 test("a refused red packet that another tab has sent again does not count as cancelled", async (t) => {
