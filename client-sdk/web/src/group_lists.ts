@@ -1,4 +1,4 @@
-/** Reads lists of all groups of the user, page by page. */
+/** Reads whole lists page by page, such as that of the user's groups. */
 import { create } from "@bufbuild/protobuf";
 import { protocolError } from "./errors.ts";
 import { UnreadSchema, type Unread } from "./gen/folkmoot/v1/client_pb.ts";

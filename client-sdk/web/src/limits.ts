@@ -234,7 +234,7 @@ export const MESSAGES_AT_ONCE = 100;
 export const REPLIERS = 3;
 /** Most groups on one page of a list. */
 export const LIST_PAGE_GROUPS = 100;
-/** Most pages in a list of groups. A server that sends more is faulty. */
+/** Most pages in a list, such as that of the user's groups. A server that sends more is faulty. */
 export const LIST_PAGES = 500;
 /** Time between two requests for conversations with news. */
 export const LIST_PAUSE_MS = 1_000;
