@@ -37,15 +37,20 @@ export abstract class GroupRequests extends Emitter<GroupEvents> {
   protected readonly requestQueue: RequestQueue;
   /** @internal */
   protected readonly idBytes: Uint8Array;
-  /** @internal */
-  protected readonly options: LiveOptions;
+  /** A private field, so that a log of the group cannot show the client's token. */
+  readonly #options: LiveOptions;
 
   constructor(bytes: Uint8Array, options: LiveOptions) {
     super();
     this.id = groupIdText(bytes);
     this.requestQueue = new RequestQueue(bytes, options.random);
     this.idBytes = bytes;
-    this.options = options;
+    this.#options = options;
+  }
+
+  /** @internal */
+  protected get options(): LiveOptions {
+    return this.#options;
   }
 
   abstract settings(): Promise<GroupSettings>;

@@ -7,6 +7,7 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import test from "node:test";
+import { inspect } from "node:util";
 import { runInNewContext } from "node:vm";
 import { create, toBinary } from "@bufbuild/protobuf";
 import { build } from "esbuild";
@@ -337,4 +338,11 @@ test("a client connects again if a node with a failed disk answers its Hello", a
   await w.connect().ready;
   assert.equal(w.network.dialled.length, 2);
   w.close();
+});
+
+test("a log of a group does not show the token", (t) => {
+  const w = world();
+  t.after(w.close);
+  const group = w.connect().group(GROUP);
+  assert.doesNotMatch(inspect(group, { depth: 10 }), /token: 'ann'/);
 });
