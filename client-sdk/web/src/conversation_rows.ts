@@ -10,8 +10,9 @@ import {
   hlcMillis,
   hlcText,
   isEncrypted,
-  objectIdText,
+  objectIdIfAny,
   sameBytes,
+  userIdOrEmpty,
   userIdText,
 } from "./ids.ts";
 import { LAST_LINE_MAX } from "./limits.ts";
@@ -21,8 +22,6 @@ import type { Own } from "./own.ts";
 import { hiddenUnread, isHidden } from "./own_values.ts";
 import type { Cursor } from "./roster.ts";
 import { notifyAbout } from "./settings.ts";
-
-const userText = (id: Uint8Array): string => (id.length === 0 ? "" : userIdText(id));
 
 /** What the list says about an encrypted last message that has no plain line. */
 function withoutLine({ entry, change = entry, sender }: NonNullable<GroupSummary["last"]>): Partial<LastLine> {
@@ -44,6 +43,7 @@ function timeOf({ last, activeMs, head }: GroupSummary): bigint {
 const countNamed = (mentions: readonly UnreadMention[]): number => mentions.filter(isNamedInGroup).length;
 const countForAll = (mentions: readonly UnreadMention[]): number => mentions.filter(({ isForAll }) => isForAll).length;
 
+/** Converts a server's summary of a group into the form that the list caches and stores. */
 export function knownOf(summary: GroupSummary): Known {
   const unreadMentions = summary.unreadMentions.map(mentionFromWire);
   const { name, peer, picture, unread, mentions, applicants, head, last, muted, notify, pinned, hidden } = summary;
@@ -51,7 +51,7 @@ export function knownOf(summary: GroupSummary): Known {
     shown: {
       group: groupIdText(summary.group),
       name,
-      peer: userText(peer) || undefined,
+      peer: userIdOrEmpty(peer) || undefined,
       unread: Number(unread),
       mentions: Number(mentions) - countNamed(unreadMentions),
       applicants,
@@ -59,7 +59,7 @@ export function knownOf(summary: GroupSummary): Known {
       notify: notifyAbout(notify),
       pinned,
       hidden,
-      picture: picture.length === 0 ? undefined : objectIdText(picture),
+      picture: objectIdIfAny(picture),
       data: dataFromWire(summary.data),
       mentionsAll: Number(summary.atAll) - countForAll(unreadMentions),
       unreadMentions,
@@ -72,7 +72,7 @@ export function knownOf(summary: GroupSummary): Known {
       ...(isEncrypted(summary.group) && { waits: summary.waits }),
       last: last && {
         seq: Number(last.seq),
-        sender: userText(last.sender),
+        sender: userIdOrEmpty(last.sender),
         nick: last.nick,
         time: Number(last.saidMs) || hlcMillis(last.hlc),
         text: last.text,
@@ -98,10 +98,11 @@ export function withNames(known: Known, nameOf: (user: string) => string | undef
   return { ...known, shown: { ...known.shown, others: renamed } };
 }
 
-/** A mark can be beyond the entries that the device has, and then lacks their count. */
+/** The number of messages that the user has read. A cursor beyond the loaded entries lacks that count. */
 export const readCount = ({ shown, count }: Known, cursor: Cursor | undefined): number =>
   cursor === undefined ? 0 : cursor.seq >= (shown.headSeq ?? Infinity) ? count : cursor.count;
 
+/** Builds the row that applications see: the cached row with this device's read position and private state. */
 export function conversationOf(
   known: Known,
   own: Own,

@@ -2,6 +2,7 @@
  * Drops messages from a group and from the store when they expire. Most clients never need this module, so it is loaded
  * with the first timer, period or floor.
  */
+import { backgroundTimeout } from "./backoff.ts";
 import type { Entry } from "./entry.ts";
 import type { EntryRow, Tables } from "./store/tables.ts";
 
@@ -11,8 +12,6 @@ const EXPIRY = "expiry ";
 const WAIT_MAX_MS = 60_000;
 /** Entries that the store reads at once. */
 const PAGE = 500;
-
-type Timer = ReturnType<typeof setTimeout>;
 
 /** What this module needs of a store. */
 export interface ExpiringStore {
@@ -30,17 +29,14 @@ export interface ExpiringGroup {
   drop(seqs: ReadonlySet<number>): void;
 }
 
-const timers = new WeakMap<object, Timer>();
+const timers = new WeakMap<object, ReturnType<typeof setTimeout>>();
 /** What each group has last written to its store. */
 const written = new WeakMap<ExpiringGroup, string>();
 
 /** Replaces the timer of `owner`. It does not keep a program running. */
 function runIn(owner: object, ms: number, run: () => void): void {
   clearTimeout(timers.get(owner));
-  if (ms === Infinity) return;
-  const timer = setTimeout(run, Math.min(ms, WAIT_MAX_MS));
-  (timer as { unref?: () => void }).unref?.();
-  timers.set(owner, timer);
+  if (ms !== Infinity) timers.set(owner, backgroundTimeout(run, Math.min(ms, WAIT_MAX_MS)));
 }
 
 /** Drops what has expired in a group, now and later. `keepFor` is undefined until a server has named the period. */

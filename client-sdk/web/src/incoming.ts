@@ -1,4 +1,5 @@
 /** The stream of new messages: each at least once, in the order of its group. A client loads this module at its first use. */
+import { Sleeper } from "./backoff.ts";
 import { userIdText } from "./ids.ts";
 import type { IncomingHost } from "./incoming/host.ts";
 import { Delivery } from "./incoming/message.ts";
@@ -8,7 +9,7 @@ import { advance } from "./incoming/rules.ts";
 import type { IncomingGap, IncomingMessage, IncomingOptions, IncomingStart } from "./incoming/types.ts";
 import { INCOMING_CONCURRENCY_MAX } from "./limits.ts";
 
-function warn({ group, reason }: IncomingGap): void {
+function warnOfGap({ group, reason }: IncomingGap): void {
   const what = reason === "expired" ? "has deleted old entries" : "was restored from a backup";
   console.warn(`Folkmoot: the group ${group} ${what}, so incoming() may have missed messages`);
 }
@@ -49,7 +50,7 @@ interface Offer {
 /** Reads the group `only`, or all groups of the user. */
 export async function* readIncoming(
   host: IncomingHost,
-  { start = "joined", onGap = warn, signal, concurrency = 1 }: IncomingOptions,
+  { start = "joined", onGap = warnOfGap, signal, concurrency = 1 }: IncomingOptions,
   only: string | undefined,
 ): AsyncGenerator<IncomingMessage, void> {
   checkStream(host, start, only);
@@ -66,8 +67,8 @@ export async function* readIncoming(
   const offers: Offer[] = [];
   let failure: { readonly error: unknown } | undefined;
   let hasEnded = false;
-  let resume = (): void => {};
-  const wake = (): void => resume();
+  const sleeper = new Sleeper();
+  const wake = (): void => sleeper.wake();
   const isOver = (): boolean =>
     hasEnded || failure !== undefined || signal?.aborted === true || host.stopped() !== undefined;
   // A reader whose session has ended cannot tell whether other groups are waiting, so assume that they are.
@@ -132,9 +133,7 @@ export async function* readIncoming(
       }
       const turn = tasks.size < concurrency ? reader?.take() : undefined;
       if (turn === undefined || reader === undefined || positions === undefined) {
-        await new Promise<void>((resolve) => {
-          resume = resolve;
-        });
+        await sleeper.sleep();
         continue;
       }
       const task = work(turn, reader, positions)

@@ -1,9 +1,7 @@
 /** Groups made face to face: people nearby type the same four digits, see each other, and enter one group. */
-import { create } from "@bufbuild/protobuf";
-import { fullJitter } from "./backoff.ts";
+import { fullJitter, withRetries } from "./backoff.ts";
 import { Emitter } from "./emitter.ts";
 import { asError, type FolkmootError } from "./errors.ts";
-import { LeaveMeetingSchema } from "./gen/folkmoot/v1/nearby_pb.ts";
 import type { Group } from "./group.ts";
 import { groupIdText, userIdText } from "./ids.ts";
 import { ENTER_MS, MEETING_ASK_MS, MEETING_MS } from "./limits.ts";
@@ -77,20 +75,11 @@ export class Meeting extends Emitter<MeetingEvents> {
    */
   async enter(): Promise<Group> {
     const end = Date.now() + ENTER_MS;
-    for (let attempt = 0; ; attempt++) {
-      try {
-        return await this.#enter();
-      } catch (thrown) {
-        const error = asError(thrown);
-        const wait = Math.max(error.retryAfterMs, fullJitter(attempt, this.#host.random));
-        if (!error.temporary || Date.now() + wait >= end) throw error;
-        await new Promise((resolve) => setTimeout(resolve, wait));
-      }
-    }
-  }
-
-  async #enter(): Promise<Group> {
-    const { group } = await this.#host.session().request({ case: "enterMeeting", value: this.#where }, "groupCreated");
+    const request = async () => this.#host.session().request({ case: "enterMeeting", value: this.#where }, "groupCreated");
+    const { group } = await withRetries(request, (error, failures) => {
+      const wait = Math.max(error.retryAfterMs, fullJitter(failures - 1, this.#host.random));
+      return error.temporary && Date.now() + wait < end ? wait : undefined;
+    });
     this.#stop();
     return this.#host.open(groupIdText(group));
   }
@@ -99,13 +88,8 @@ export class Meeting extends Emitter<MeetingEvents> {
   leave(): void {
     if (this.over) return;
     this.#stop();
-    const value = create(LeaveMeetingSchema, this.#where);
-    try {
-      // If it fails, the user disappears after ten seconds.
-      this.#host.session().request({ case: "leaveMeeting", value }, "ok").catch(() => {});
-    } catch {
-      // disconnected
-    }
+    const leave = async () => this.#host.session().request({ case: "leaveMeeting", value: this.#where }, "ok");
+    leave().catch(() => {}); // the user then disappears after ten seconds
   }
 
   async #ask(): Promise<void> {

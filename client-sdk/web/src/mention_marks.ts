@@ -2,6 +2,7 @@
  * Unread mentions. They do not follow the read positions, which the user's own messages move too: a server lists each
  * one until a mark ends it.
  */
+import { remember } from "./collections.ts";
 import type { Entry } from "./entry.ts";
 import type { UnreadMention as WireMention } from "./gen/folkmoot/v1/threads_pb.ts";
 import { MENTION_MARKS_MAX } from "./limits.ts";
@@ -16,7 +17,7 @@ export interface UnreadMention {
   readonly entry: number;
   /** For a reply that counts only in its thread: the seq of the thread's first message. */
   readonly thread?: number;
-  /** A mention of all members, and not by name. */
+  /** Whether it mentions all members, rather than this user by name. */
   readonly isForAll: boolean;
 }
 
@@ -41,7 +42,7 @@ export function mentionsBy(entry: Entry, me: string): UnreadMention[] {
 
 /** Remembers which mentions the marks of all tabs have ended, because the answers of a server can be older. */
 export class MentionMarks {
-  /** For a group, a thread or a message: the mentions that were made up to this seq are read. */
+  /** For a group, a thread or a message, the seq up to which its mentions are read. */
   readonly #read = new Map<string, number>();
 
   /** Takes a new record of the outbox. */
@@ -54,10 +55,7 @@ export class MentionMarks {
   }
 
   #raise(key: string, seq: number): void {
-    const read = Math.max(seq, this.#read.get(key) ?? 0);
-    this.#read.delete(key);
-    this.#read.set(key, read);
-    if (this.#read.size > MENTION_MARKS_MAX) this.#read.delete(this.#read.keys().next().value as string);
+    remember(this.#read, key, Math.max(seq, this.#read.get(key) ?? 0), MENTION_MARKS_MAX);
   }
 
   /** The seq up to which a mark has ended all of the group's mentions outside threads. */

@@ -1,9 +1,7 @@
 /** The requests with which the records of the outbox reach a server. */
-import { create, toBinary } from "@bufbuild/protobuf";
-import { type Act, act } from "./act.ts";
+import { type Act, act, encodeBody } from "./act.ts";
 import { dataFromWire } from "./app_data.ts";
 import { asError, disconnected } from "./errors.ts";
-import { HistorySchema } from "./gen/folkmoot/v1/client_pb.ts";
 import { JoinBodySchema, Kind } from "./gen/folkmoot/v1/entry_pb.ts";
 import { groupIdBytes, hex } from "./ids.ts";
 import { joinBy } from "./invites.ts";
@@ -12,6 +10,7 @@ import { type Anchor, ASKED, type Waiting } from "./outbox_records.ts";
 import { sendOf } from "./posts.ts";
 import type { RequestShape, Session } from "./session.ts";
 
+/** Sends a record once. `follows` is the client message id of the message before it in its round. */
 export async function transmit(session: Session, record: Waiting, follows?: Uint8Array): Promise<Answer> {
   const { clientMsgId } = record;
   const group = groupIdBytes(record.group);
@@ -80,7 +79,7 @@ export async function transmit(session: Session, record: Waiting, follows?: Uint
     case "join": {
       const { nick, link, reason = "" } = record;
       if (link !== undefined) return { seq: (await joinBy(session, link, nick, reason)).asked ? ASKED : 0 };
-      return entry(Kind.JOIN, { body: toBinary(JoinBodySchema, create(JoinBodySchema, { nick })) });
+      return entry(Kind.JOIN, { body: encodeBody(JoinBodySchema, { nick }) });
     }
     case "leave":
       return entry(Kind.LEAVE);
@@ -89,7 +88,7 @@ export async function transmit(session: Session, record: Waiting, follows?: Uint
 
 /** Whether the server's log has this entry. True if it can no longer tell, because the entry has expired. */
 export async function isInLog(session: Session, group: string, { seq, chain }: Anchor): Promise<boolean> {
-  const value = create(HistorySchema, { group: groupIdBytes(group), after: BigInt(seq), limit: 1 });
+  const value = { group: groupIdBytes(group), after: BigInt(seq), limit: 1 };
   const { head, covers, chainBefore, gone } = await session.request({ case: "history", value }, "log");
   if (head !== undefined && head.seq <= seq) return hex(head.chain) === chain;
   return gone || Number(covers?.from) !== seq + 1 || chainBefore.length === 0 || hex(chainBefore) === chain;

@@ -1,6 +1,6 @@
 /** The requests that begin and answer calls. */
 import { create } from "@bufbuild/protobuf";
-import { fullJitter } from "../backoff.ts";
+import { fullJitter, withRetries } from "../backoff.ts";
 import type { Folkmoot } from "../client.ts";
 import { asError, Code, closedError, FolkmootError, LocalCode } from "../errors.ts";
 import { AnswerRingSchema } from "../gen/folkmoot/v1/calls_pb.ts";
@@ -11,17 +11,12 @@ import { checkSealing } from "./sealer.ts";
 /** Maximum number of attempts for a request. It is low, because a person is waiting. */
 const ATTEMPTS = 5;
 /** The error codes that are retried. Other temporary errors, such as a mute or slow mode, last too long for a retry. */
-const BRIEF: readonly number[] = [Code.Busy, Code.Unavailable, Code.Deadline, LocalCode.Disconnected];
+const RETRIED_CODES: readonly number[] = [Code.Busy, Code.Unavailable, Code.Deadline, LocalCode.Disconnected];
 
-async function insist<T>(work: () => Promise<T>, random?: () => number): Promise<T> {
-  for (let attempt = 1; ; attempt++) {
-    try {
-      return await work();
-    } catch (error) {
-      if (attempt === ATTEMPTS || !BRIEF.includes(asError(error).code)) throw error;
-      await new Promise((resolve) => setTimeout(resolve, fullJitter(attempt, random)));
-    }
-  }
+function retryBriefly<T>(work: () => Promise<T>, random?: () => number): Promise<T> {
+  return withRetries(work, ({ code }, failures) =>
+    failures < ATTEMPTS && RETRIED_CODES.includes(code) ? fullJitter(failures, random) : undefined,
+  );
 }
 
 /**
@@ -38,8 +33,8 @@ export async function answerRing(
   const seals = accept && isEncrypted(group);
   const value = create(AnswerRingSchema, { group: groupIdBytes(group), seq: BigInt(seq), accept, seals, busy });
   try {
-    if (seals) await insist(() => checkSealing(client, group));
-    await insist(() => client.request({ case: "answerRing", value }, "ok"));
+    if (seals) await retryBriefly(() => checkSealing(client, group));
+    await retryBriefly(() => client.request({ case: "answerRing", value }, "ok"));
     return true;
   } catch (error) {
     const { code } = asError(error);
@@ -49,14 +44,13 @@ export async function answerRing(
 }
 
 async function serverStamp(client: Folkmoot, random?: () => number): Promise<bigint> {
-  const ping = { $typeName: "folkmoot.v1.Ping" } as const;
-  return (await insist(() => client.request({ case: "ping", value: ping }, "pong"), random)).stamp;
+  return (await retryBriefly(() => client.request({ case: "ping", value: {} }, "pong"), random)).stamp;
 }
 
 export async function ringInto(client: Folkmoot, group: string, seq: number, users: readonly string[]): Promise<void> {
   const clientMsgId = newClientMsgId(await serverStamp(client));
   const wanted = { group: groupIdBytes(group), running: BigInt(seq), ring: users.map(userIdBytes), clientMsgId };
-  await insist(() => client.request({ case: "startCall", value: wanted }, "sent"));
+  await retryBriefly(() => client.request({ case: "startCall", value: wanted }, "sent"));
 }
 
 export interface NewCall {
@@ -80,11 +74,11 @@ export async function startCall(
   const checkWanted = (): void => {
     if (signal?.aborted) throw closedError("the caller has hung up");
   };
-  if (isEncrypted(group)) await insist(() => checkSealing(client, group), random);
+  if (isEncrypted(group)) await retryBriefly(() => checkSealing(client, group), random);
   const stamp = await serverStamp(client, random);
   const wanted = { group: groupIdBytes(group), camera, ring: ring.map(userIdBytes) };
   let clientMsgId = newClientMsgId(stamp);
-  return insist(async () => {
+  return retryBriefly(async () => {
     checkWanted();
     try {
       return Number((await client.request({ case: "startCall", value: { ...wanted, clientMsgId } }, "sent")).seq);

@@ -4,12 +4,13 @@
  * contacts and every byte of the page. So it can be read only if a new check would give the same result, and never
  * after a recall or after the device has ended.
  */
+import { concatBytes } from "@noble/hashes/utils.js";
 import type { SealedEntry } from "../gen/folkmoot/v1/entry_pb.ts";
 import { randomBytes } from "../ids.ts";
 import { nameOf, type Vault } from "./vault.ts";
 
-const IV = 12;
-const KEY = 32;
+const IV_BYTES = 12;
+const KEY_BYTES = 32;
 /** Maximum size of a record, in bytes. A larger page is not cached, and is checked each time. */
 const RECORD_MAX = 262_144;
 const LABEL = "folkmoot v1 checked page";
@@ -59,7 +60,7 @@ function decode(record: ArrayBuffer): Results {
     const [length, keepMs = 0] = numbers[at] ?? [];
     if (length === undefined) return undefined;
     const content = part.subarray(part.length - length);
-    return { key: part.slice(0, KEY), proof: part.subarray(KEY), content, keepMs };
+    return { key: part.slice(0, KEY_BYTES), proof: part.subarray(KEY_BYTES), content, keepMs };
   });
 }
 
@@ -83,7 +84,9 @@ export class CheckedPage {
     try {
       const [key, record] = await Promise.all([this.#key, this.#vault.get(this.#name)]);
       if (record === undefined) return [];
-      return decode(await crypto.subtle.decrypt({ name: "AES-GCM", iv: record.slice(0, IV) }, key, record.slice(IV)));
+      return decode(
+        await crypto.subtle.decrypt({ name: "AES-GCM", iv: record.slice(0, IV_BYTES) }, key, record.slice(IV_BYTES)),
+      );
     } catch {
       return [];
     }
@@ -91,11 +94,8 @@ export class CheckedPage {
 
   async write(results: Results): Promise<void> {
     if (results.reduce((sum, one) => sum + (one?.proof.length ?? 0), 0) > RECORD_MAX) return;
-    const iv = randomBytes(IV) as Uint8Array<ArrayBuffer>;
+    const iv = randomBytes(IV_BYTES) as Uint8Array<ArrayBuffer>;
     const sealed = await crypto.subtle.encrypt({ name: "AES-GCM", iv }, await this.#key, encode(results));
-    const record = new Uint8Array(IV + sealed.byteLength);
-    record.set(iv);
-    record.set(new Uint8Array(sealed), IV);
-    await this.#vault.set(this.#name, record);
+    await this.#vault.set(this.#name, concatBytes(iv, new Uint8Array(sealed)));
   }
 }

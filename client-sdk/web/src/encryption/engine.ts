@@ -1,5 +1,5 @@
 /** Wires together the parts of the encryption for one client. `gate.ts` calls it. */
-import { Code, FolkmootError, noEncryption } from "../errors.ts";
+import { Code, noEncryption, refusalError } from "../errors.ts";
 import type { SealedEntry } from "../gen/folkmoot/v1/entry_pb.ts";
 import { groupIdText, hlcMillis, isEncrypted, sameBytes, userIdBytes } from "../ids.ts";
 import { FIRST_PAGE } from "../limits.ts";
@@ -17,7 +17,7 @@ import { Opener } from "./opener.ts";
 import { Outbound } from "./outbound.ts";
 import { Readers } from "./readers.ts";
 import { Sweep } from "./sweep.ts";
-import { askAgainAfter, Timers } from "./timers.ts";
+import { pollInterval, Timers } from "./timers.ts";
 import { Trees } from "./trees.ts";
 import type { EncryptionState } from "./types.ts";
 import { Vault } from "./vault.ts";
@@ -33,17 +33,17 @@ function encryptedGroupOf({ value }: Request | PushBody): string | undefined {
 
 export class Engine {
   readonly encryption: Api;
+  readonly device: Device;
+  readonly trees: Trees;
   readonly #context: Context;
-  readonly #device: Device;
   readonly #keyring: Keyring;
   readonly #readers: Readers;
   readonly #opener: Opener;
-  readonly #trees: Trees;
   readonly #sweep: Sweep;
   readonly #inbound: Inbound;
   readonly #outbound: Outbound;
   /** The device's state and key generation for which the open conversations were last checked. */
-  #seen = "";
+  #checkedFor = "";
 
   constructor(host: EncryptionHost) {
     if (host.options.encryption === undefined) throw noEncryption();
@@ -61,18 +61,18 @@ export class Engine {
     const device = new Device(context, (before) => this.#deviceChanged(before));
     const chosen = new Chosen(context);
     this.#context = context;
-    this.#device = device;
-    this.#keyring = new Keyring(context, device, (group) => this.#trees.updateSoon(group));
-    this.#readers = new Readers(context, (group) => this.#trees.update(group));
+    this.device = device;
+    this.#keyring = new Keyring(context, device, (group) => this.trees.updateSoon(group));
+    this.#readers = new Readers(context, (group) => this.trees.update(group));
     this.#opener = new Opener(context, device, this.#keyring, this.#readers, async (group, leaves) => {
-      for (const { seq } of leaves) this.#trees.sawLeave(group, Number(seq));
+      for (const { seq } of leaves) this.trees.sawLeave(group, Number(seq));
       await chosen
         .outdate(group, ({ user, at }) =>
           leaves.some(({ subject, hlc }) => hlcMillis(hlc) > at && sameBytes(subject, userIdBytes(user))),
         )
         .catch(() => context.log("cannot end the choices of those who have left", group));
     });
-    this.#trees = new Trees(context, device, chosen, {
+    this.trees = new Trees(context, device, chosen, {
       learned: async (group, keys) => {
         if (await this.#keyring.keep(group, keys)) this.#opener.retry(group);
       },
@@ -84,26 +84,18 @@ export class Engine {
       changed: (group, isUnfit) => this.encryption.calls.changed(group, isUnfit),
       left: (group, seq) => this.encryption.calls.left(group, seq),
     });
-    this.#sweep = new Sweep(context, device, this.#trees, chosen, () => this.encryption.emit("change", undefined));
+    this.#sweep = new Sweep(context, device, this.trees, chosen, () => this.encryption.emit("change", undefined));
     this.#inbound = new Inbound(context, device, this.#opener);
-    this.#outbound = new Outbound(context, device, this.#trees, this.#opener, chosen);
-    this.encryption = new Api(context, device, this.#trees, this.#sweep, this.#opener, this.#keyring, chosen);
+    this.#outbound = new Outbound(context, device, this.trees, this.#opener, chosen);
+    this.encryption = new Api(context, device, this.trees, this.#sweep, this.#opener, this.#keyring, chosen);
     context.timers.run("load the keys", 0, () => device.load());
-  }
-
-  storedDevice(): Promise<bigint | undefined> {
-    return this.#device.storedId();
-  }
-
-  askingForKeys(): void {
-    this.#device.asking();
   }
 
   /**
    * Call this when a session has begun. It checks the device's keys, and retries the entries that are still unreadable.
    */
   attach(): void {
-    this.#device.attach();
+    this.device.attach();
     this.#refreshAfter(0);
     this.#opener.retryAll();
   }
@@ -111,25 +103,21 @@ export class Engine {
   activated(group: string, isResumed: boolean): void {
     if (!isEncrypted(group)) return;
     if (!isResumed) this.#opener.forget(group);
-    this.#trees.activated(group, isResumed);
-  }
-
-  deactivated(group: string): void {
-    this.#trees.deactivated(group);
+    this.trees.activated(group, isResumed);
   }
 
   /** Handles what a push says about keys, without waiting for earlier pushes to be decrypted. */
-  heard(body: PushBody): void {
+  onPush(body: PushBody): void {
     if (body.case === "tentative") this.#outbound.settled(groupIdText(body.value.group), body.value.settled);
     if (body.case === "bump") this.#sweep.bumped(groupIdText(body.value.group));
     if (body.case === "bump" && body.value.head !== undefined && isEncrypted(body.value.group))
-      this.#trees.bumped(groupIdText(body.value.group), body.value.head);
+      this.trees.bumped(groupIdText(body.value.group), body.value.head);
     if (body.case !== "keysChanged" && body.case !== "gap" && body.case !== "accessLost") return;
     const group = groupIdText(body.value.group);
-    this.#trees.changed(group);
+    this.trees.changed(group);
     if (!isSelfGroup(group)) return;
-    this.#device.doubt();
-    this.#trees.allChanged();
+    this.device.invalidate();
+    this.trees.allChanged();
     this.#refreshAfter(0);
   }
 
@@ -157,10 +145,10 @@ export class Engine {
    * Rejects if the recovery key is not marked as saved, because the user may then still need the keys on this device.
    */
   async checkRecoveryKey(): Promise<void> {
-    await this.#device.load();
+    await this.device.load();
     if (!this.encryption.isRecoveryKeyUnsaved) return;
     const why = "the recovery key is not marked as saved, so nothing was deleted: let the user save one first";
-    throw new FolkmootError(Code.Forbidden, "forbidden", why, false);
+    throw refusalError(Code.Forbidden, why);
   }
 
   /** Deletes the keys if they are kept outside the store, in the option `keys`. */
@@ -177,7 +165,7 @@ export class Engine {
     await this.#inbound.open(body, group);
     // Also watch the entries: a `keysChanged` push can be dropped silently, but an entry cannot.
     if (group !== undefined && body.case === "deliver" && body.value.entries.some(changesKeys))
-      this.#trees.changed(group);
+      this.trees.changed(group);
     const { store } = this.#context.host.options;
     if (store === undefined || group === undefined || (body.case !== "deliver" && body.case !== "log")) return;
     // The newest stored page has changed. Reading it now caches its verification, so that the conversation opens fast
@@ -195,31 +183,31 @@ export class Engine {
   #refreshAfter(ms: number): void {
     this.#context.timers.run("check the devices", ms, async () => {
       if (this.#context.host.session() === undefined) return; // the next session begins again
-      if (ms > 0) this.#device.doubt();
+      if (ms > 0) this.device.invalidate();
       try {
-        await this.#device.refreshOnce();
+        await this.device.refreshOnce();
         this.#sweep.runInBackground();
       } finally {
-        this.#refreshAfter(askAgainAfter(this.#device.linkAskedAt));
+        this.#refreshAfter(pollInterval(this.device.linkAskedAt));
       }
     });
   }
 
   #deviceChanged(before: EncryptionState): void {
-    const { state, generation, problem } = this.#device;
+    const { state, generation, problem } = this.device;
     if (state === "ended") for (const part of [this.#keyring, this.#readers, this.#opener]) part.forget();
     const isUnlocked = before !== "ready" && before !== "loading";
     if (state === "ready" && problem === undefined && (isUnlocked || this.#inbound.lacksDrafts)) {
       this.#inbound.lacksDrafts = false;
       this.#context.host.readLists();
     }
-    if (this.#seen !== `${state} ${generation}`) {
-      this.#seen = `${state} ${generation}`;
+    if (this.#checkedFor !== `${state} ${generation}`) {
+      this.#checkedFor = `${state} ${generation}`;
       this.#opener.retryAll();
-      this.#trees.allChanged();
+      this.trees.allChanged();
       this.#sweep.runInBackground();
     }
-    if (this.#device.linkAskedAt !== undefined) this.#refreshAfter(askAgainAfter(this.#device.linkAskedAt));
+    if (this.device.linkAskedAt !== undefined) this.#refreshAfter(pollInterval(this.device.linkAskedAt));
     this.encryption.emit("change", undefined);
   }
 }

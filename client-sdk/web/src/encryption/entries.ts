@@ -1,8 +1,8 @@
 /** Helpers that read entries in the encrypted form in which the node stores them. */
-import { create, fromBinary } from "@bufbuild/protobuf";
+import { fromBinary } from "@bufbuild/protobuf";
 import type { Header } from "../../wasm/keys.ts";
 import type { Entry } from "../entry.ts";
-import { GetMessagesSchema, type Messages, type Send } from "../gen/folkmoot/v1/client_pb.ts";
+import type { Messages, Send } from "../gen/folkmoot/v1/client_pb.ts";
 import { type EntryHeader, EntryHeaderSchema, Kind, type SealedEntry } from "../gen/folkmoot/v1/entry_pb.ts";
 import { groupIdBytes } from "../ids.ts";
 import { MESSAGES_AT_ONCE } from "../limits.ts";
@@ -10,7 +10,7 @@ import { openings } from "../opened.ts";
 import { ask, type Context } from "./host.ts";
 
 /** The kinds of entries whose body is encrypted. */
-export const WRITTEN: ReadonlySet<Kind> = new Set([Kind.MESSAGE, Kind.ACTION, Kind.EDIT]);
+export const ENCRYPTED_KINDS: ReadonlySet<Kind> = new Set([Kind.MESSAGE, Kind.ACTION, Kind.EDIT]);
 
 export const headerOf = (entry: SealedEntry): EntryHeader => fromBinary(EntryHeaderSchema, entry.header);
 
@@ -25,7 +25,7 @@ export const changesKeys = (entry: SealedEntry): boolean =>
 export const isFromReader = ({ signer }: Entry): boolean => signer !== undefined && signer !== "non_reader";
 
 /** Returns the header fields that a ciphertext is bound to. */
-export function boundOf(group: Uint8Array, sender: Uint8Array, device: bigint, of: Send | EntryHeader): Header {
+export function boundHeaderOf(group: Uint8Array, sender: Uint8Array, device: bigint, of: Send | EntryHeader): Header {
   const { clientMsgId, kind, mentions, mentionsAll, files } = of;
   const seqs = { target: Number(of.target), thread: Number(of.thread), replyTo: Number(of.replyTo) };
   return { group, sender, device, clientMsgId, kind, mentions, mentionsAll, files, ...seqs };
@@ -43,10 +43,7 @@ export async function fetchEntries(
   const all: Pick<Messages, "entries" | "changes"> = { entries: [], changes: [] };
   const missing = new Set(seqs);
   while (missing.size > 0) {
-    const value = create(GetMessagesSchema, {
-      group: groupIdBytes(group),
-      seqs: [...missing].slice(0, MESSAGES_AT_ONCE),
-    });
+    const value = { group: groupIdBytes(group), seqs: [...missing].slice(0, MESSAGES_AT_ONCE) };
     const { entries, changes } = await ask(context, { case: "getMessages", value }, "messages");
     const found = entries.filter((entry) => missing.delete(headerOf(entry).seq));
     if (found.length === 0) for (const seq of value.seqs) missing.delete(seq);
