@@ -1,3 +1,10 @@
+// src/collections.ts
+function remember(map, key, value, most) {
+  map.delete(key);
+  map.set(key, value);
+  if (map.size > most) map.delete(map.keys().next().value);
+}
+
 // src/calls/sframe.ts
 var SUITE = [0, 4];
 var KEY_BYTES = 16;
@@ -14,13 +21,13 @@ function joined(...parts) {
 }
 var numberOf = (bytes) => bytes.reduce((sum, byte) => sum << 8n | BigInt(byte), 0n);
 var bytesOf = (number, length) => Uint8Array.from({ length }, (_, at) => Number(number >> BigInt(8 * (length - 1 - at)) & 0xffn));
-function field(number) {
+function encodeField(number) {
   if (number < EXTENDED) return [Number(number), new Uint8Array()];
   const length = Math.ceil(number.toString(16).length / 2);
   return [EXTENDED + length - 1, bytesOf(number, length)];
 }
 function writeHeader(kid, counter) {
-  const [[high, kidBytes], [low, counterBytes]] = [field(kid), field(counter)];
+  const [[high, kidBytes], [low, counterBytes]] = [encodeField(kid), encodeField(counter)];
   return joined([high << 4 | low], kidBytes, counterBytes);
 }
 function readHeader(sealed) {
@@ -73,8 +80,8 @@ var TRACKS = ["microphone", "camera", "screen", "screenSound"];
 var isPicture = (source) => source === "camera" || source === "screen";
 var isKeyFrame = (frame) => ((frame[0] ?? 1) & 1) === 0;
 var clearBytes = (frame, isVideo) => !isVideo ? 0 : isKeyFrame(frame) ? 10 : 3;
-var drawn = (bytes) => numberOf(crypto.getRandomValues(new Uint8Array(bytes)));
-function isNew(stream, counter) {
+var randomNumber = (bytes) => numberOf(crypto.getRandomValues(new Uint8Array(bytes)));
+function acceptCounter(stream, counter) {
   const ahead = counter - stream.highest;
   if (ahead > 0n) {
     stream.seen = ahead < WINDOW ? BigInt.asUintN(Number(WINDOW), stream.seen << ahead) : 0n;
@@ -114,8 +121,8 @@ var Frames = class {
     const [held, clear] = [this.#keys[0], clearBytes(frame, isPicture(source))];
     if (held === void 0 || !this.#sends || frame.length <= clear) return void 0;
     const stream = held.sent.get(source) ?? {
-      key: deriveKey(held.baseKey, drawn(5) << 24n | BigInt(TRACKS.indexOf(source)) << 16n | held.number),
-      counter: drawn(7)
+      key: deriveKey(held.baseKey, randomNumber(5) << 24n | BigInt(TRACKS.indexOf(source)) << 16n | held.number),
+      counter: randomNumber(7)
     };
     held.sent.set(source, stream);
     const [counter, start] = [stream.counter++, frame.subarray(0, clear)];
@@ -138,23 +145,21 @@ var Frames = class {
     const plain = await decrypt(key, header, start, sealed);
     if (plain === void 0) return void 0;
     const stream = received.get(kid) ?? { key, highest: counter, seen: 0n };
-    received.delete(kid);
-    received.set(kid, stream);
-    if (received.size > STREAMS_MAX) received.delete(received.keys().next().value);
-    return isNew(stream, counter) ? { kid, plain: joined(start, plain) } : void 0;
+    remember(received, kid, stream, STREAMS_MAX);
+    return acceptCounter(stream, counter) ? { kid, plain: joined(start, plain) } : void 0;
   }
 };
 
 // src/calls/worker.ts
 var ASK_MS = 2e3;
-var tell = (news) => postMessage(news);
+var notifyPage = (news) => postMessage(news);
 var askedAt = -Infinity;
 var frames = new Frames(() => {
   if (performance.now() - askedAt < ASK_MS) return;
   askedAt = performance.now();
-  tell("lacksKey");
+  notifyPage("lacksKey");
 });
-function changeOf(transformer) {
+function frameTransformOf(transformer) {
   const { purpose } = transformer.options;
   if (purpose !== "voice" && purpose !== "picture") return (frame) => frames.seal(purpose, frame);
   let lastKid;
@@ -171,7 +176,7 @@ function changeOf(transformer) {
 addEventListener("message", ({ data }) => frames.take(data));
 addEventListener("rtctransform", (event) => {
   const { transformer } = event;
-  const change = changeOf(transformer);
+  const change = frameTransformOf(transformer);
   const stream = new TransformStream({
     async transform(frame, next) {
       const changed = await change(new Uint8Array(frame.data));
@@ -183,7 +188,7 @@ addEventListener("rtctransform", (event) => {
   transformer.readable.pipeThrough(stream).pipeTo(transformer.writable).catch(() => {
   });
 });
-tell("ready");
+notifyPage("ready");
 /*!
 
 */

@@ -194,46 +194,6 @@ var init_limits = __esm({
   }
 });
 
-// src/backoff.ts
-function fullJitter(attempt2, random = Math.random) {
-  const ceiling = Math.min(BACKOFF_CAP_MS, BACKOFF_BASE_MS * 2 ** Math.min(attempt2, 16));
-  return Math.floor(random() * ceiling);
-}
-async function atMost(ms, work) {
-  let timer;
-  await Promise.race([work.catch(() => {
-  }), new Promise((resolve) => timer = setTimeout(resolve, ms))]);
-  clearTimeout(timer);
-}
-var init_backoff = __esm({
-  "src/backoff.ts"() {
-    "use strict";
-    init_limits();
-  }
-});
-
-// src/calls/summary.ts
-var ANSWERS, beginsCall, summaryOf, answerToWire;
-var init_summary = __esm({
-  "src/calls/summary.ts"() {
-    "use strict";
-    init_limits();
-    ANSWERS = [void 0, "accepted", "declined"];
-    beginsCall = ({ header, text }) => (header.holds & HOLDS_CALL) !== 0 && (!header.cipher || text === CALL_TEXT);
-    summaryOf = (told, own = 0) => ({
-      camera: told?.camera ?? false,
-      answeredAt: Number(told?.answeredMs ?? 0),
-      endedAt: Number(told?.endedMs ?? 0),
-      people: told?.people ?? 0,
-      declined: told?.declined ?? false,
-      ...told?.busy && { busy: true },
-      ...told?.failed && { failed: true },
-      own: ANSWERS[own]
-    });
-    answerToWire = (call) => ANSWERS.indexOf(call?.own);
-  }
-});
-
 // src/gen/codes.ts
 var CODES, Code;
 var init_codes = __esm({
@@ -356,12 +316,15 @@ function ignorable(result2) {
   });
   return result2;
 }
+function unlessNotFound(error) {
+  if (asError(error).code !== Code.NotFound) throw error;
+}
 function asError(thrown) {
   if (thrown instanceof FolkmootError) return thrown;
   const text = thrown instanceof Error ? thrown.message : String(thrown);
   return new FolkmootError(Code.Internal, "internal", text, false, 0, { cause: thrown });
 }
-var LocalCode, FolkmootError, disconnected, closedError, protocolError, encryptionError, noEncryption, deadlineError, canSucceedLater;
+var LocalCode, FolkmootError, disconnected, closedError, protocolError, encryptionError, noEncryption, refusalError, deadlineError, canSucceedLater;
 var init_errors = __esm({
   "src/errors.ts"() {
     "use strict";
@@ -404,8 +367,359 @@ var init_errors = __esm({
     protocolError = (what) => new FolkmootError(LocalCode.Protocol, "protocol", `the server violated the protocol: ${what}`, false);
     encryptionError = (name, message, temporary = false) => new FolkmootError(LocalCode.Encryption, name, message, temporary);
     noEncryption = () => encryptionError("no_encryption", "this client has no encrypted conversations: pass the option `encryption`");
+    refusalError = (code, message) => new FolkmootError(code, FolkmootError.of(code).name, message, false);
     deadlineError = () => FolkmootError.of(Code.Deadline);
     canSucceedLater = (error) => error.temporary || error.code === Code.StorageFailed;
+  }
+});
+
+// src/backoff.ts
+function fullJitter(attempt, random = Math.random) {
+  const ceiling = Math.min(BACKOFF_CAP_MS, BACKOFF_BASE_MS * 2 ** Math.min(attempt, 16));
+  return Math.floor(random() * ceiling);
+}
+async function atMost(ms, work) {
+  let timer;
+  await Promise.race([work.catch(() => {
+  }), new Promise((resolve) => timer = setTimeout(resolve, ms))]);
+  clearTimeout(timer);
+}
+function backgroundTimeout(run, ms) {
+  const timer = setTimeout(run, ms);
+  timer.unref?.();
+  return timer;
+}
+async function withRetries(work, delay) {
+  for (let failures = 1; ; failures++) {
+    try {
+      return await work();
+    } catch (error) {
+      const ms = delay(asError(error), failures);
+      if (ms === void 0) throw error;
+      await sleep(ms);
+    }
+  }
+}
+var sleep, Sleeper;
+var init_backoff = __esm({
+  "src/backoff.ts"() {
+    "use strict";
+    init_errors();
+    init_limits();
+    sleep = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
+    Sleeper = class {
+      /** Ends the latest `sleep`. */
+      wake = () => {
+      };
+      /** Resolves at the next `wake`, or after `ms` if that is given. */
+      sleep(ms) {
+        return new Promise((resolve) => {
+          const timer = ms === void 0 ? void 0 : setTimeout(resolve, ms);
+          this.wake = () => {
+            clearTimeout(timer);
+            resolve();
+          };
+        });
+      }
+    };
+  }
+});
+
+// src/calls/summary.ts
+var ANSWERS, beginsCall, summaryOf, answerToWire;
+var init_summary = __esm({
+  "src/calls/summary.ts"() {
+    "use strict";
+    init_limits();
+    ANSWERS = [void 0, "accepted", "declined"];
+    beginsCall = ({ header, text }) => (header.holds & HOLDS_CALL) !== 0 && (!header.cipher || text === CALL_TEXT);
+    summaryOf = (value, own = 0) => ({
+      camera: value?.camera ?? false,
+      answeredAt: Number(value?.answeredMs ?? 0),
+      endedAt: Number(value?.endedMs ?? 0),
+      people: value?.people ?? 0,
+      declined: value?.declined ?? false,
+      ...value?.busy && { busy: true },
+      ...value?.failed && { failed: true },
+      own: ANSWERS[own]
+    });
+    answerToWire = (call) => ANSWERS.indexOf(call?.own);
+  }
+});
+
+// node_modules/@noble/hashes/utils.js
+function isBytes(a) {
+  return a instanceof Uint8Array || ArrayBuffer.isView(a) && a.constructor.name === "Uint8Array" && "BYTES_PER_ELEMENT" in a && a.BYTES_PER_ELEMENT === 1;
+}
+function anumber(n, title = "") {
+  if (typeof n !== "number")
+    throw new TypeError(atitle(title) + "expected number, got " + typeof n);
+  if (!Number.isSafeInteger(n) || n < 0)
+    throw new RangeError(atitle(title) + "expected integer >= 0, got " + n);
+  return n;
+}
+function _checkOutputLength(length, title = "outputLen") {
+  anumber(length, title);
+  if (length >= 2 ** 29)
+    throw new RangeError(atitle(title) + "expected fewer than 2^29 bytes");
+  return length;
+}
+function abool(value, title = "") {
+  if (typeof value !== "boolean")
+    throw new TypeError(atitle(title) + "expected boolean, got type=" + typeof value);
+  return value;
+}
+function abytes(value, length, title = "") {
+  if (isBytes(value) && (length === void 0 || value.length === length))
+    return value;
+  if (length !== void 0)
+    anumber(length, "length");
+  const bytes2 = isBytes(value);
+  const ofLen = length !== void 0 ? ` of length ${length}` : "";
+  const got = bytes2 ? `length=${value.length}` : `type=${typeof value}`;
+  const message = atitle(title) + "expected Uint8Array" + ofLen + ", got " + got;
+  if (!bytes2)
+    throw new TypeError(message);
+  throw new RangeError(message);
+}
+function copyBytes(bytes2) {
+  return Uint8Array.from(abytes(bytes2));
+}
+function ahash(h) {
+  if (typeof h !== "function" || typeof h.create !== "function")
+    throw new TypeError("expected hash wrapped by utils.createHasher");
+  if (Object.prototype.hasOwnProperty.call(h, "tupleMode") && h.tupleMode)
+    throw new TypeError("expected a byte-stream hash");
+  anumber(h.outputLen);
+  anumber(h.blockLen);
+  if (h.outputLen < 1 || h.blockLen < 1)
+    throw new Error("hash blockLen / outputLen must be >= 1");
+}
+function aexists(instance, checkFinished = true) {
+  if (checkFinished !== true && checkFinished !== false)
+    throw new TypeError('"checkFinished" expected boolean, got type=' + typeof checkFinished);
+  if (instance.destroyed)
+    throw new Error("hash was destroyed");
+  if (checkFinished && instance.finished)
+    throw new Error("digest() was already called");
+}
+function aoutput(out, instance) {
+  abytes(out, void 0, "output");
+  const min = instance.outputLen;
+  if (!(out.length >= min)) {
+    throw new RangeError('"output" expected length >= ' + min);
+  }
+}
+function u8(arr) {
+  return new Uint8Array(arr.buffer, arr.byteOffset, arr.byteLength);
+}
+function u32(arr) {
+  return new Uint32Array(arr.buffer, arr.byteOffset, Math.floor(arr.byteLength / 4));
+}
+function clean(...arrays) {
+  for (let i2 = 0; i2 < arrays.length; i2++) {
+    arrays[i2].fill(0);
+  }
+}
+function createView(arr) {
+  return new DataView(arr.buffer, arr.byteOffset, arr.byteLength);
+}
+function byteSwap(word) {
+  return word << 24 & 4278190080 | word << 8 & 16711680 | word >>> 8 & 65280 | word >>> 24 & 255;
+}
+function byteSwap32(arr) {
+  for (let i2 = 0; i2 < arr.length; i2++) {
+    arr[i2] = byteSwap(arr[i2]);
+  }
+  return arr;
+}
+function asciiToBase16(ch) {
+  return ch >= 48 && ch <= 57 ? ch - 48 : ch >= 65 && ch <= 70 ? ch - (65 - 10) : ch >= 97 && ch <= 102 ? ch - (97 - 10) : void 0;
+}
+function hexToBytes(hex2) {
+  if (typeof hex2 !== "string")
+    throw new TypeError("hex string expected, got " + typeof hex2);
+  if (hasHexBuiltin) {
+    try {
+      return Uint8Array.fromHex(hex2);
+    } catch (error) {
+      if (error instanceof SyntaxError)
+        throw new RangeError(error.message);
+      throw error;
+    }
+  }
+  const hl = hex2.length;
+  const al = hl / 2;
+  if (hl % 2)
+    throw new RangeError("hex string expected, got unpadded hex of length " + hl);
+  const array = new Uint8Array(al);
+  for (let ai = 0, hi = 0; ai < al; ai++, hi += 2) {
+    const n1 = asciiToBase16(hex2.charCodeAt(hi));
+    const n2 = asciiToBase16(hex2.charCodeAt(hi + 1));
+    if (n1 === void 0 || n2 === void 0) {
+      const char = hex2[hi] + hex2[hi + 1];
+      throw new RangeError('hex string expected, got non-hex character "' + char + '" at index ' + hi);
+    }
+    array[ai] = n1 * 16 + n2;
+  }
+  return array;
+}
+function utf8ToBytes(str) {
+  if (typeof str !== "string")
+    throw new TypeError("string expected");
+  const encoded = new TextEncoder().encode(str);
+  try {
+    return new Uint8Array(encoded);
+  } finally {
+    clean(encoded);
+  }
+}
+function concatBytes(...arrays) {
+  let sum = 0;
+  for (let i2 = 0; i2 < arrays.length; i2++) {
+    const a = arrays[i2];
+    abytes(a);
+    sum += a.length;
+  }
+  const res = new Uint8Array(sum);
+  for (let i2 = 0, pad = 0; i2 < arrays.length; i2++) {
+    const a = arrays[i2];
+    res.set(a, pad);
+    pad += a.length;
+  }
+  return res;
+}
+function checkOpts(defaults, opts, title = "opts", keys = []) {
+  aopts(defaults, "defaults");
+  if (opts !== void 0)
+    aopts(opts, title);
+  const merged = Object.assign(/* @__PURE__ */ Object.create(null), defaults, opts);
+  if (opts === void 0)
+    return merged;
+  const proto = Object.getPrototypeOf(opts);
+  if ((proto === Object.prototype || proto === null) && Object.getOwnPropertyNames(opts).length === Object.keys(opts).length)
+    return merged;
+  for (const k of keys.concat(Object.keys(defaults))) {
+    if (hasOwn(opts, k)) {
+      if (!Object.prototype.propertyIsEnumerable.call(opts, k))
+        merged[k] = opts[k];
+    } else if (k in opts) {
+      for (let p = proto; p !== null; p = Object.getPrototypeOf(p)) {
+        if (!hasOwn(p, k))
+          continue;
+        if (p === Object.prototype)
+          break;
+        throw new TypeError(`"${k}" option must be an own property`);
+      }
+    }
+  }
+  return merged;
+}
+function _hashOnce(hash, message) {
+  try {
+    _checkOutputLength(hash.outputLen);
+    return hash.update(message).digest();
+  } catch (error) {
+    hash.destroy();
+    throw error;
+  }
+}
+function _digestOutput(hash) {
+  let out;
+  try {
+    out = new Uint8Array(_checkOutputLength(hash.outputLen));
+    hash.digestInto(out);
+    return out;
+  } catch (error) {
+    if (out)
+      clean(out);
+    hash.destroy();
+    throw error;
+  }
+}
+function _wrapShortHash(stateful, maxLen, direct, onlyDefaultOpts = false) {
+  const U8_PROTOTYPE = Uint8Array.prototype;
+  const GET_PROTOTYPE = Object.getPrototypeOf;
+  const IS_VIEW = ArrayBuffer.isView;
+  const HAS_OWN = Object.prototype.hasOwnProperty;
+  const GET_TAG = Object.getOwnPropertyDescriptor(GET_PROTOTYPE(U8_PROTOTYPE), Symbol.toStringTag).get;
+  const oneShot = (msg, opts) => (
+    // These intrinsic checks cannot invoke input-controlled code: Proxies fail isView before
+    // getPrototypeOf, while subclasses, Buffer, cross-realm views, and forged metadata stay on the
+    // stateful path. Passing all checks guarantees a plain Uint8Array, so abytes(msg) is skipped.
+    onlyDefaultOpts && opts !== void 0 || !IS_VIEW(msg) || GET_PROTOTYPE(msg) !== U8_PROTOTYPE || GET_TAG.call(msg) !== "Uint8Array" || HAS_OWN.call(msg, "length") || HAS_OWN.call(msg, "buffer") || HAS_OWN.call(msg, "byteOffset") || HAS_OWN.call(msg, "byteLength") || msg.length > maxLen ? stateful(msg, opts) : direct(msg, msg.length)
+  );
+  return Object.freeze(Object.assign(oneShot, stateful));
+}
+function _initHasher(hashC, hashCons, info) {
+  const tmp = hashCons(void 0);
+  hashC.outputLen = tmp.outputLen;
+  hashC.blockLen = tmp.blockLen;
+  hashC.canXOF = tmp.canXOF;
+  hashC.create = (opts) => hashCons(opts);
+  if (info)
+    Object.assign(hashC, info);
+  return Object.freeze(hashC);
+}
+function _createHasher(hashCons, info) {
+  const hashC = (msg, opts) => {
+    const h = hashCons(opts);
+    try {
+      return h.update(msg).digest();
+    } catch (error) {
+      h.destroy();
+      throw error;
+    }
+  };
+  return _initHasher(hashC, hashCons, info);
+}
+function _createXOFHasher(hashCons, info) {
+  const hashC = (msg, opts) => _hashOnce(hashCons(opts), msg);
+  return _initHasher(hashC, hashCons, info);
+}
+var atitle, hasOwn, aobject, aopts, isLE, swap8IfBE, swap32IfBE, hasHexBuiltin, oidNist;
+var init_utils = __esm({
+  "node_modules/@noble/hashes/utils.js"() {
+    atitle = (title) => title ? `"${title}" ` : "";
+    hasOwn = (o, k) => Object.prototype.hasOwnProperty.call(o, k);
+    aobject = (value, label) => {
+      if (value === null || typeof value !== "object" || Array.isArray(value) || Object.prototype.toString.call(value) !== "[object Object]")
+        throw new TypeError(atitle(label === "object" ? "" : label) + "expected object, got type=" + typeof value);
+    };
+    aopts = (value, label) => {
+      aobject(value, label);
+      if (ArrayBuffer.isView(value))
+        throw new TypeError(`"${label}" expected object, got ArrayBuffer view`);
+      if (hasOwn(value, "__proto__"))
+        throw new TypeError(`"${label}.__proto__" is not allowed`);
+    };
+    isLE = /* @__PURE__ */ (() => new Uint8Array(new Uint32Array([287454020]).buffer)[0] === 68)();
+    swap8IfBE = isLE ? (n) => n : (n) => byteSwap(n) >>> 0;
+    swap32IfBE = isLE ? (u) => u : byteSwap32;
+    hasHexBuiltin = /* @__PURE__ */ (() => (
+      // @ts-ignore
+      typeof Uint8Array.from([]).toHex === "function" && typeof Uint8Array.fromHex === "function"
+    ))();
+    oidNist = (suffix) => ({
+      // Current NIST hashAlgs suffixes used here fit in one DER subidentifier octet.
+      // Larger suffix values would need base-128 OID encoding and a different length byte.
+      oid: Uint8Array.from([6, 9, 96, 134, 72, 1, 101, 3, 4, 2, suffix])
+    });
+  }
+});
+
+// src/collections.ts
+function remember(map, key, value, most) {
+  map.delete(key);
+  map.set(key, value);
+  if (map.size > most) map.delete(map.keys().next().value);
+}
+function chunks(all2, size) {
+  return Array.from({ length: Math.ceil(all2.length / size) }, (_, at) => all2.slice(at * size, (at + 1) * size));
+}
+var init_collections = __esm({
+  "src/collections.ts"() {
+    "use strict";
   }
 });
 
@@ -519,7 +833,7 @@ function newDevice() {
 function sameBytes(a, b) {
   return a.length === b.length && a.every((byte, i2) => byte === b[i2]);
 }
-var ALPHABET, PLACED_LEN, MESSAGE_ID_LEN, OBJECT_ID_LEN, CLASS_AT, CLASSES, userIdText, userIdBytes, groupIdText, groupIdBytes, isDirect, clientMsgIdText, fillRandom, hlcMillis, hlcText, hex;
+var ALPHABET, PLACED_LEN, MESSAGE_ID_LEN, OBJECT_ID_LEN, CLASS_AT, CLASSES, userIdText, userIdOrEmpty, userIdBytes, groupIdText, groupIdBytes, isDirect, objectIdIfAny, clientMsgIdText, fillRandom, hlcMillis, hlcText, hex;
 var init_ids = __esm({
   "src/ids.ts"() {
     "use strict";
@@ -530,10 +844,12 @@ var init_ids = __esm({
     CLASS_AT = 4;
     CLASSES = { 1: "g", 2: "d", 3: "s", 4: "u", 5: "e", 6: "x" };
     userIdText = (id) => placedText(id, "user id", "u");
+    userIdOrEmpty = (id) => id.length === 0 ? "" : userIdText(id);
     userIdBytes = (text) => placedBytes(text, "user id", "u");
     groupIdText = (id) => placedText(id, "group id", "gdesx");
     groupIdBytes = (text) => placedBytes(text, "group id", "gdesx");
     isDirect = (group) => group.startsWith("d") || group.startsWith("x");
+    objectIdIfAny = (id) => id.length === 0 ? void 0 : objectIdText(id);
     clientMsgIdText = (id) => `c${base32Encode(id)}`;
     hlcMillis = (hlc2) => Number(hlc2 >> 16n);
     hlcText = (hlc2) => hlc2.toString(16).padStart(16, "0");
@@ -4361,16 +4677,16 @@ var init_esm = __esm({
 });
 
 // src/first_session.ts
-var awaited, whenOpen, FirstSession;
+var standIns, whenOpen, FirstSession;
 var init_first_session = __esm({
   "src/first_session.ts"() {
     "use strict";
     init_errors();
     init_limits();
-    awaited = /* @__PURE__ */ new WeakMap();
-    whenOpen = (session) => awaited.get(session)?.() ?? session;
+    standIns = /* @__PURE__ */ new WeakMap();
+    whenOpen = (session) => standIns.get(session)?.() ?? session;
     FirstSession = class {
-      #end = Date.now() + FIRST_SESSION_MS;
+      #deadline = Date.now() + FIRST_SESSION_MS;
       #opened;
       #settle;
       #isOver = false;
@@ -4388,7 +4704,7 @@ var init_first_session = __esm({
         const fail = () => {
           throw disconnected("not connected now");
         };
-        const left = Math.min(this.#end - Date.now(), FIRST_SESSION_MS);
+        const left = Math.min(this.#deadline - Date.now(), FIRST_SESSION_MS);
         if (this.#isOver || left <= 0) fail();
         const opened2 = () => {
           this.#timer ??= setTimeout(() => this.fail(disconnected("not connected now")), left);
@@ -4403,7 +4719,7 @@ var init_first_session = __esm({
             return fail();
           }
         };
-        awaited.set(session, opened2);
+        standIns.set(session, opened2);
         return session;
       }
       begin(session) {
@@ -4593,7 +4909,7 @@ var init_expiry_pb = __esm({
 });
 
 // src/gen/folkmoot/v1/keys_pb.ts
-var file_folkmoot_v1_keys, EncryptedBodySchema, RekeyBodySchema, RekeySchema, GetGroupKeysSchema, GetKeyCopiesSchema, OwnKeyCopySchema, GroupKeysValueSchema, GetDevicesSchema, SetDevicesSchema;
+var file_folkmoot_v1_keys, EncryptedBodySchema, RekeyBodySchema, RekeySchema, GetKeyCopiesSchema, OwnKeyCopySchema, GroupKeysValueSchema, GetDevicesSchema, SetDevicesSchema;
 var init_keys_pb = __esm({
   "src/gen/folkmoot/v1/keys_pb.ts"() {
     "use strict";
@@ -4602,7 +4918,6 @@ var init_keys_pb = __esm({
     EncryptedBodySchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_keys, 0);
     RekeyBodySchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_keys, 2);
     RekeySchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_keys, 4);
-    GetGroupKeysSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_keys, 6);
     GetKeyCopiesSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_keys, 8);
     OwnKeyCopySchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_keys, 10);
     GroupKeysValueSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_keys, 12);
@@ -4635,15 +4950,13 @@ var init_migration_pb = __esm({
 });
 
 // src/gen/folkmoot/v1/push_pb.ts
-var file_folkmoot_v1_push, GetPushSchema, SetPushSchema;
+var file_folkmoot_v1_push;
 var init_push_pb = __esm({
   "src/gen/folkmoot/v1/push_pb.ts"() {
     "use strict";
     init_codegenv2();
     init_accounts_pb();
     file_folkmoot_v1_push = /* @__PURE__ */ fileDesc("ChZmb2xrbW9vdC92MS9wdXNoLnByb3RvEgtmb2xrbW9vdC52MSLjAQoKUHVzaFRhcmdldBIjCgN3ZWIYASABKAsyFC5mb2xrbW9vdC52MS5XZWJQdXNoSAASDgoEYXBucxgCIAEoCUgAEg0KA2ZjbRgDIAEoCUgAEicKBW90aGVyGAQgASgLMhYuZm9sa21vb3QudjEuT3RoZXJQdXNoSAASEAoIbGFuZ3VhZ2UYBSABKAkSEQoJaGlkZV90ZXh0GAYgASgIEgsKA2tleRgHIAEoDBILCgNhcHAYCCABKAkSDwoHc2FuZGJveBgJIAEoCBINCgRjYWxsGL4BIAEoCUIJCgdzZXJ2aWNlIjgKB1dlYlB1c2gSEAoIZW5kcG9pbnQYASABKAkSCwoDa2V5GAIgASgMEg4KBnNlY3JldBgDIAEoDCIrCglPdGhlclB1c2gSDwoHc2VydmljZRgBIAEoCRINCgV0b2tlbhgCIAEoCSIJCgdHZXRQdXNoIlgKCVB1c2hPZmZlchILCgNrZXkYASABKAwSDAoEYXBucxgCIAEoCBILCgNmY20YAyABKAgSDQoFb3RoZXIYBCABKAgSFAoMYWNjZXB0c19rZXlzGAUgASgIIjIKB1NldFB1c2gSJwoGdGFyZ2V0GAEgASgLMhcuZm9sa21vb3QudjEuUHVzaFRhcmdldCJgCglQdXNoVmFsdWUSDwoHY2hhbmdlZBgBIAEoBhIoCgdkZXZpY2VzGAIgAygLMhcuZm9sa21vb3QudjEuUHVzaERldmljZRIYChB3YWl0aW5nX3NpbmNlX21zGAMgASgEIo4BCgpQdXNoRGV2aWNlEg4KBmRldmljZRgBIAEoBhInCgZ0YXJnZXQYAiABKAsyFy5mb2xrbW9vdC52MS5QdXNoVGFyZ2V0Eg8KB2NsYWltZWQYAyABKAgSDwoHc2Vzc2lvbhgEIAEoBhIlCgdjcmVhdG9yGAUgASgLMhQuZm9sa21vb3QudjEuQ3JlYXRvciLRAQoKQ2hhbmdlUHVzaBIOCgZkZXZpY2UYASABKAYSJwoGdGFyZ2V0GAIgASgLMhcuZm9sa21vb3QudjEuUHVzaFRhcmdldBINCgVlbmRlZBgDIAEoCBIPCgdjbGFpbWVkGAQgASgIEg8KB3Nlc3Npb24YBSABKAYSHQoQd2FpdGluZ19zaW5jZV9tcxgGIAEoBEgAiAEBEiUKB2NyZWF0b3IYByABKAsyFC5mb2xrbW9vdC52MS5DcmVhdG9yQhMKEV93YWl0aW5nX3NpbmNlX21zIkIKDkNsYWltUHVzaFRva2VuEhIKCnRva2VuX2hhc2gYASABKAkSDAoEdXNlchgCIAEoDBIOCgZmb3JtZXIYAyABKAxiBnByb3RvMw", [file_folkmoot_v1_accounts]);
-    GetPushSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_push, 3);
-    SetPushSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_push, 5);
   }
 });
 
@@ -4781,13 +5094,12 @@ var init_calls_pb = __esm({
 });
 
 // src/gen/folkmoot/v1/contacts_pb.ts
-var file_folkmoot_v1_contacts, GetContactsSchema;
+var file_folkmoot_v1_contacts;
 var init_contacts_pb = __esm({
   "src/gen/folkmoot/v1/contacts_pb.ts"() {
     "use strict";
     init_codegenv2();
     file_folkmoot_v1_contacts = /* @__PURE__ */ fileDesc("Chpmb2xrbW9vdC92MS9jb250YWN0cy5wcm90bxILZm9sa21vb3QudjEiZwoHU2V0Q2FyZBIMCgRuYW1lGAEgASgJEhUKCHVubGlzdGVkGAIgASgISACIAQESGQoMZnJpZW5kc19vbmx5GAMgASgISAGIAQFCCwoJX3VubGlzdGVkQg8KDV9mcmllbmRzX29ubHkingEKDVVwZGF0ZUNvbnRhY3QSDAoEdXNlchgBIAEoDBITCgZmcmllbmQYAiABKAhIAIgBARIMCgR0ZXh0GAMgASgJEhMKBnJlbWFyaxgEIAEoCUgBiAEBEhQKB2Jsb2NrZWQYBSABKAhIAogBARIPCgdkZWNsaW5lGAYgASgMQgkKB19mcmllbmRCCQoHX3JlbWFya0IKCghfYmxvY2tlZCIqCgtHZXRDb250YWN0cxINCgVzaW5jZRgBIAEoBhIMCgRwYWdlGAIgASgMInMKCENvbnRhY3RzEiYKCGNvbnRhY3RzGAEgAygLMhQuZm9sa21vb3QudjEuQ29udGFjdBINCgVzaW5jZRgCIAEoBhIMCgRuZXh0GAMgASgMEiIKBGNhcmQYBCABKAsyFC5mb2xrbW9vdC52MS5TZXRDYXJkIuEBCgdDb250YWN0EgwKBHVzZXIYASABKAwSKAoFc3RhdGUYAiABKA4yGS5mb2xrbW9vdC52MS5Db250YWN0U3RhdGUSDAoEbmFtZRgDIAEoCRIMCgR0ZXh0GAQgASgJEgsKA2hsYxgFIAEoBhIQCgh1bnRpbF9tcxgGIAEoBBIOCgZyZW1hcmsYByABKAkSDwoHYmxvY2tlZBgIIAEoCBIPCgdjaGFuZ2VkGAkgASgGEjEKC2ludml0YXRpb25zGAogAygLMhwuZm9sa21vb3QudjEuR3JvdXBJbnZpdGF0aW9uIkAKD0dyb3VwSW52aXRhdGlvbhINCgVncm91cBgBIAEoDBIMCgRuYW1lGAIgASgJEhAKCHVudGlsX21zGAMgASgEKnEKDENvbnRhY3RTdGF0ZRIWChJDT05UQUNUX1NUQVRFX05PTkUQABIYChRDT05UQUNUX1NUQVRFX0ZSSUVORBABEhcKE0NPTlRBQ1RfU1RBVEVfQVNLRUQQAhIWChJDT05UQUNUX1NUQVRFX0FTS1MQA2IGcHJvdG8z");
-    GetContactsSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_contacts, 2);
   }
 });
 
@@ -4814,13 +5126,12 @@ var init_invites_pb = __esm({
 });
 
 // src/gen/folkmoot/v1/nearby_pb.ts
-var file_folkmoot_v1_nearby, LeaveMeetingSchema;
+var file_folkmoot_v1_nearby;
 var init_nearby_pb = __esm({
   "src/gen/folkmoot/v1/nearby_pb.ts"() {
     "use strict";
     init_codegenv2();
     file_folkmoot_v1_nearby = /* @__PURE__ */ fileDesc("Chhmb2xrbW9vdC92MS9uZWFyYnkucHJvdG8SC2ZvbGttb290LnYxIjkKBE1lZXQSDgoGZGlnaXRzGAEgASgJEiEKBXBsYWNlGAIgASgLMhIuZm9sa21vb3QudjEuUGxhY2UiPgoFUGxhY2USEAoIbGF0aXR1ZGUYASABKAESEQoJbG9uZ2l0dWRlGAIgASgBEhAKCGFjY3VyYWN5GAMgASgBIkEKDEVudGVyTWVldGluZxIOCgZkaWdpdHMYASABKAkSIQoFcGxhY2UYAiABKAsyEi5mb2xrbW9vdC52MS5QbGFjZSJBCgxMZWF2ZU1lZXRpbmcSDgoGZGlnaXRzGAEgASgJEiEKBXBsYWNlGAIgASgLMhIuZm9sa21vb3QudjEuUGxhY2UiPwoHTWVldGluZxIlCgZwZW9wbGUYASADKAsyFS5mb2xrbW9vdC52MS5BdHRlbmRlZRINCgVjb3VudBgCIAEoDSI3CghBdHRlbmRlZRIMCgR1c2VyGAEgASgMEgwKBG5hbWUYAiABKAkSDwoHZW50ZXJlZBgDIAEoCGIGcHJvdG8z");
-    LeaveMeetingSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_nearby, 3);
   }
 });
 
@@ -4837,7 +5148,7 @@ var init_own_pb = __esm({
 });
 
 // src/gen/folkmoot/v1/responses_pb.ts
-var file_folkmoot_v1_responses, EndPollSchema, TakeShareSchema, GetResponsesSchema, ResponsesSchema;
+var file_folkmoot_v1_responses, GetResponsesSchema, ResponsesSchema;
 var init_responses_pb = __esm({
   "src/gen/folkmoot/v1/responses_pb.ts"() {
     "use strict";
@@ -4845,8 +5156,6 @@ var init_responses_pb = __esm({
     init_call_state_pb();
     init_entry_pb();
     file_folkmoot_v1_responses = /* @__PURE__ */ fileDesc("Chtmb2xrbW9vdC92MS9yZXNwb25zZXMucHJvdG8SC2ZvbGttb290LnYxIkQKB1JlYWN0VG8SDQoFZ3JvdXAYASABKAwSCwoDc2VxGAIgASgEEg0KBWVtb2ppGAMgASgJEg4KBnJlbW92ZRgEIAEoCCI1CgZWb3RlSW4SDQoFZ3JvdXAYASABKAwSCwoDc2VxGAIgASgEEg8KB2Nob2ljZXMYAyADKA0iJQoHRW5kUG9sbBINCgVncm91cBgBIAEoDBILCgNzZXEYAiABKAQigwEKClNlbmRQYWNrZXQSDQoFZ3JvdXAYASABKAwSFQoNY2xpZW50X21zZ19pZBgCIAEoDBIQCghncmVldGluZxgDIAEoCRINCgVjZW50cxgEIAEoBBIOCgZzaGFyZXMYBSABKA0SDQoFZXF1YWwYBiABKAgSDwoHc2Vjb25kcxgHIAEoDSInCglUYWtlU2hhcmUSDQoFZ3JvdXAYASABKAwSCwoDc2VxGAIgASgEIgwKCkdldEJhbGFuY2UiJwoHQmFsYW5jZRISCgVjZW50cxgBIAEoBEgAiAEBQggKBl9jZW50cyI3CgxHZXRSZXNwb25zZXMSDQoFZ3JvdXAYASABKAwSDAoEZnJvbRgCIAEoBBIKCgJ0bxgDIAEoBCJfCglSZXNwb25zZXMSDQoFZ3JvdXAYASABKAwSLwoIbWVzc2FnZXMYAiADKAsyHS5mb2xrbW9vdC52MS5NZXNzYWdlUmVzcG9uc2VzEhIKCmNvdW50ZWRfdG8YAyABKAQisQEKEE1lc3NhZ2VSZXNwb25zZXMSCwoDc2VxGAEgASgEEjAKCXJlYWN0aW9ucxgCIAEoCzIdLmZvbGttb290LnYxLk1lc3NhZ2VSZWFjdGlvbnMSJgoDb3duGAMgASgLMhkuZm9sa21vb3QudjEuT3duUmVhY3Rpb25zEg8KB3JlcGxpZXMYBCABKAQSEgoKbGFzdF9yZXBseRgFIAEoBBIRCghyZXBsaWVycxjwASADKAwixQEKEE1lc3NhZ2VSZWFjdGlvbnMSDgoGY2hhbmdlGAEgASgEEioKBmNvdW50cxgCIAMoCzIaLmZvbGttb290LnYxLlJlYWN0aW9uQ291bnQSJAoEcG9sbBgDIAEoCzIWLmZvbGttb290LnYxLlBvbGxWYWx1ZRIoCgZwYWNrZXQYBCABKAsyGC5mb2xrbW9vdC52MS5QYWNrZXRWYWx1ZRIlCgRjYWxsGL4BIAEoCzIWLmZvbGttb290LnYxLkNhbGxWYWx1ZSKCAQoMT3duUmVhY3Rpb25zEg4KBmNoYW5nZRgBIAEoBBINCgVlbW9qaRgCIAMoCRIPCgdjaG9pY2VzGAMgAygNEhMKC3NoYXJlX2NlbnRzGAQgASgEEi0KC3JpbmdfYW5zd2VyGL4BIAEoDjIXLmZvbGttb290LnYxLlJpbmdBbnN3ZXIiRgoLR2V0UmVhY3RvcnMSDQoFZ3JvdXAYASABKAwSCwoDc2VxGAIgASgEEg0KBWVtb2ppGAMgASgJEgwKBHBhZ2UYBCABKAwiTwoIUmVhY3RvcnMSDQoFZ3JvdXAYASABKAwSJgoIcmVhY3RvcnMYAiADKAsyFC5mb2xrbW9vdC52MS5SZWFjdG9yEgwKBG5leHQYAyABKAwiYQoHUmVhY3RvchIMCgR1c2VyGAEgASgMEg0KBWVtb2ppGAIgAygJEg8KB2Nob2ljZXMYAyADKA0SEwoLc2hhcmVfY2VudHMYBCABKAQSEwoLc2hhcmVfYXRfbXMYBSABKARiBnByb3RvMw", [file_folkmoot_v1_call_state, file_folkmoot_v1_entry]);
-    EndPollSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_responses, 2);
-    TakeShareSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_responses, 4);
     GetResponsesSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_responses, 7);
     ResponsesSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_responses, 8);
   }
@@ -4889,7 +5198,7 @@ var init_watch_pb = __esm({
 });
 
 // src/gen/folkmoot/v1/client_pb.ts
-var file_folkmoot_v1_client, ClientFrameSchema, ServerFrameSchema, ErrorSchema, HelloSchema, ResumeSchema, WelcomeSchema, RoundTripSchema, SendSchema, HistorySchema, GetCursorsSchema, GetMessagesSchema, GetMembersSchema, CreateGroupSchema, OpenDirectSchema, GetBanSchema, GetGroupSchema, GroupsSchema, UnreadSchema, SetGroupDataSchema, ChangeSettingsSchema;
+var file_folkmoot_v1_client, ClientFrameSchema, ServerFrameSchema, ErrorSchema, HelloSchema, ResumeSchema, WelcomeSchema, RoundTripSchema, SendSchema, HistorySchema, GetCursorsSchema, GetMessagesSchema, GetMembersSchema, CreateGroupSchema, OpenDirectSchema, GetGroupSchema, GroupsSchema, UnreadSchema;
 var init_client_pb = __esm({
   "src/gen/folkmoot/v1/client_pb.ts"() {
     "use strict";
@@ -4929,12 +5238,9 @@ var init_client_pb = __esm({
     GetMembersSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 43);
     CreateGroupSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 47);
     OpenDirectSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 49);
-    GetBanSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 50);
     GetGroupSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 52);
     GroupsSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 56);
     UnreadSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 58);
-    SetGroupDataSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 62);
-    ChangeSettingsSchema = /* @__PURE__ */ messageDesc(file_folkmoot_v1_client, 63);
   }
 });
 
@@ -4955,6 +5261,7 @@ async function act(session, group, kind, what = {}) {
   const sent = await session.request({ case: "send", value }, "sent");
   return Number(sent.seq);
 }
+var encodeBody;
 var init_act = __esm({
   "src/act.ts"() {
     "use strict";
@@ -4962,267 +5269,42 @@ var init_act = __esm({
     init_first_session();
     init_client_pb();
     init_ids();
+    encodeBody = (schema, fields) => toBinary(schema, create2(schema, fields));
   }
 });
 
-// node_modules/@noble/hashes/utils.js
-function isBytes(a) {
-  return a instanceof Uint8Array || ArrayBuffer.isView(a) && a.constructor.name === "Uint8Array" && "BYTES_PER_ELEMENT" in a && a.BYTES_PER_ELEMENT === 1;
-}
-function anumber(n, title = "") {
-  if (typeof n !== "number")
-    throw new TypeError(atitle(title) + "expected number, got " + typeof n);
-  if (!Number.isSafeInteger(n) || n < 0)
-    throw new RangeError(atitle(title) + "expected integer >= 0, got " + n);
-  return n;
-}
-function _checkOutputLength(length, title = "outputLen") {
-  anumber(length, title);
-  if (length >= 2 ** 29)
-    throw new RangeError(atitle(title) + "expected fewer than 2^29 bytes");
-  return length;
-}
-function abool(value, title = "") {
-  if (typeof value !== "boolean")
-    throw new TypeError(atitle(title) + "expected boolean, got type=" + typeof value);
-  return value;
-}
-function abytes(value, length, title = "") {
-  if (isBytes(value) && (length === void 0 || value.length === length))
-    return value;
-  if (length !== void 0)
-    anumber(length, "length");
-  const bytes2 = isBytes(value);
-  const ofLen = length !== void 0 ? ` of length ${length}` : "";
-  const got = bytes2 ? `length=${value.length}` : `type=${typeof value}`;
-  const message = atitle(title) + "expected Uint8Array" + ofLen + ", got " + got;
-  if (!bytes2)
-    throw new TypeError(message);
-  throw new RangeError(message);
-}
-function copyBytes(bytes2) {
-  return Uint8Array.from(abytes(bytes2));
-}
-function ahash(h) {
-  if (typeof h !== "function" || typeof h.create !== "function")
-    throw new TypeError("expected hash wrapped by utils.createHasher");
-  if (Object.prototype.hasOwnProperty.call(h, "tupleMode") && h.tupleMode)
-    throw new TypeError("expected a byte-stream hash");
-  anumber(h.outputLen);
-  anumber(h.blockLen);
-  if (h.outputLen < 1 || h.blockLen < 1)
-    throw new Error("hash blockLen / outputLen must be >= 1");
-}
-function aexists(instance, checkFinished = true) {
-  if (checkFinished !== true && checkFinished !== false)
-    throw new TypeError('"checkFinished" expected boolean, got type=' + typeof checkFinished);
-  if (instance.destroyed)
-    throw new Error("hash was destroyed");
-  if (checkFinished && instance.finished)
-    throw new Error("digest() was already called");
-}
-function aoutput(out, instance) {
-  abytes(out, void 0, "output");
-  const min = instance.outputLen;
-  if (!(out.length >= min)) {
-    throw new RangeError('"output" expected length >= ' + min);
+// src/group_lists.ts
+async function allPages(read2) {
+  const pages = [];
+  while (pages.length < LIST_PAGES) {
+    const page = await read2(pages.at(-1)?.next ?? new Uint8Array());
+    pages.push(page);
+    if (page.next.length === 0) return pages;
   }
+  throw protocolError(`a list has more than ${LIST_PAGES} pages`);
 }
-function u8(arr) {
-  return new Uint8Array(arr.buffer, arr.byteOffset, arr.byteLength);
+async function readUnread(server) {
+  const pages = await allPages((page) => server.request({ case: "getUnread", value: { page } }, "unread"));
+  return create2(UnreadSchema, { groups: pages.flatMap(({ groups }) => groups), unknown: pages.flatMap(({ unknown }) => unknown) });
 }
-function u32(arr) {
-  return new Uint32Array(arr.buffer, arr.byteOffset, Math.floor(arr.byteLength / 4));
+async function readUnreadCounts(server) {
+  const { groups, unknown } = await readUnread(server);
+  return { groups: groups.map(countsOf), unknown: unknown.map(groupIdText) };
 }
-function clean(...arrays) {
-  for (let i2 = 0; i2 < arrays.length; i2++) {
-    arrays[i2].fill(0);
-  }
+async function readGroups(server) {
+  const pages = await allPages((page) => server.request({ case: "listGroups", value: { page } }, "groups"));
+  return pages.flatMap(({ groups }) => groups).map((summary) => ({ ...countsOf(summary), name: summary.name }));
 }
-function createView(arr) {
-  return new DataView(arr.buffer, arr.byteOffset, arr.byteLength);
-}
-function byteSwap(word) {
-  return word << 24 & 4278190080 | word << 8 & 16711680 | word >>> 8 & 65280 | word >>> 24 & 255;
-}
-function byteSwap32(arr) {
-  for (let i2 = 0; i2 < arr.length; i2++) {
-    arr[i2] = byteSwap(arr[i2]);
-  }
-  return arr;
-}
-function asciiToBase16(ch) {
-  return ch >= 48 && ch <= 57 ? ch - 48 : ch >= 65 && ch <= 70 ? ch - (65 - 10) : ch >= 97 && ch <= 102 ? ch - (97 - 10) : void 0;
-}
-function hexToBytes(hex2) {
-  if (typeof hex2 !== "string")
-    throw new TypeError("hex string expected, got " + typeof hex2);
-  if (hasHexBuiltin) {
-    try {
-      return Uint8Array.fromHex(hex2);
-    } catch (error) {
-      if (error instanceof SyntaxError)
-        throw new RangeError(error.message);
-      throw error;
-    }
-  }
-  const hl = hex2.length;
-  const al = hl / 2;
-  if (hl % 2)
-    throw new RangeError("hex string expected, got unpadded hex of length " + hl);
-  const array = new Uint8Array(al);
-  for (let ai = 0, hi = 0; ai < al; ai++, hi += 2) {
-    const n1 = asciiToBase16(hex2.charCodeAt(hi));
-    const n2 = asciiToBase16(hex2.charCodeAt(hi + 1));
-    if (n1 === void 0 || n2 === void 0) {
-      const char = hex2[hi] + hex2[hi + 1];
-      throw new RangeError('hex string expected, got non-hex character "' + char + '" at index ' + hi);
-    }
-    array[ai] = n1 * 16 + n2;
-  }
-  return array;
-}
-function utf8ToBytes(str) {
-  if (typeof str !== "string")
-    throw new TypeError("string expected");
-  const encoded = new TextEncoder().encode(str);
-  try {
-    return new Uint8Array(encoded);
-  } finally {
-    clean(encoded);
-  }
-}
-function concatBytes(...arrays) {
-  let sum = 0;
-  for (let i2 = 0; i2 < arrays.length; i2++) {
-    const a = arrays[i2];
-    abytes(a);
-    sum += a.length;
-  }
-  const res = new Uint8Array(sum);
-  for (let i2 = 0, pad = 0; i2 < arrays.length; i2++) {
-    const a = arrays[i2];
-    res.set(a, pad);
-    pad += a.length;
-  }
-  return res;
-}
-function checkOpts(defaults, opts, title = "opts", keys = []) {
-  aopts(defaults, "defaults");
-  if (opts !== void 0)
-    aopts(opts, title);
-  const merged = Object.assign(/* @__PURE__ */ Object.create(null), defaults, opts);
-  if (opts === void 0)
-    return merged;
-  const proto = Object.getPrototypeOf(opts);
-  if ((proto === Object.prototype || proto === null) && Object.getOwnPropertyNames(opts).length === Object.keys(opts).length)
-    return merged;
-  for (const k of keys.concat(Object.keys(defaults))) {
-    if (hasOwn(opts, k)) {
-      if (!Object.prototype.propertyIsEnumerable.call(opts, k))
-        merged[k] = opts[k];
-    } else if (k in opts) {
-      for (let p = proto; p !== null; p = Object.getPrototypeOf(p)) {
-        if (!hasOwn(p, k))
-          continue;
-        if (p === Object.prototype)
-          break;
-        throw new TypeError(`"${k}" option must be an own property`);
-      }
-    }
-  }
-  return merged;
-}
-function _hashOnce(hash, message) {
-  try {
-    _checkOutputLength(hash.outputLen);
-    return hash.update(message).digest();
-  } catch (error) {
-    hash.destroy();
-    throw error;
-  }
-}
-function _digestOutput(hash) {
-  let out;
-  try {
-    out = new Uint8Array(_checkOutputLength(hash.outputLen));
-    hash.digestInto(out);
-    return out;
-  } catch (error) {
-    if (out)
-      clean(out);
-    hash.destroy();
-    throw error;
-  }
-}
-function _wrapShortHash(stateful, maxLen, direct, onlyDefaultOpts = false) {
-  const U8_PROTOTYPE = Uint8Array.prototype;
-  const GET_PROTOTYPE = Object.getPrototypeOf;
-  const IS_VIEW = ArrayBuffer.isView;
-  const HAS_OWN = Object.prototype.hasOwnProperty;
-  const GET_TAG = Object.getOwnPropertyDescriptor(GET_PROTOTYPE(U8_PROTOTYPE), Symbol.toStringTag).get;
-  const oneShot = (msg, opts) => (
-    // These intrinsic checks cannot invoke input-controlled code: Proxies fail isView before
-    // getPrototypeOf, while subclasses, Buffer, cross-realm views, and forged metadata stay on the
-    // stateful path. Passing all checks guarantees a plain Uint8Array, so abytes(msg) is skipped.
-    onlyDefaultOpts && opts !== void 0 || !IS_VIEW(msg) || GET_PROTOTYPE(msg) !== U8_PROTOTYPE || GET_TAG.call(msg) !== "Uint8Array" || HAS_OWN.call(msg, "length") || HAS_OWN.call(msg, "buffer") || HAS_OWN.call(msg, "byteOffset") || HAS_OWN.call(msg, "byteLength") || msg.length > maxLen ? stateful(msg, opts) : direct(msg, msg.length)
-  );
-  return Object.freeze(Object.assign(oneShot, stateful));
-}
-function _initHasher(hashC, hashCons, info) {
-  const tmp = hashCons(void 0);
-  hashC.outputLen = tmp.outputLen;
-  hashC.blockLen = tmp.blockLen;
-  hashC.canXOF = tmp.canXOF;
-  hashC.create = (opts) => hashCons(opts);
-  if (info)
-    Object.assign(hashC, info);
-  return Object.freeze(hashC);
-}
-function _createHasher(hashCons, info) {
-  const hashC = (msg, opts) => {
-    const h = hashCons(opts);
-    try {
-      return h.update(msg).digest();
-    } catch (error) {
-      h.destroy();
-      throw error;
-    }
-  };
-  return _initHasher(hashC, hashCons, info);
-}
-function _createXOFHasher(hashCons, info) {
-  const hashC = (msg, opts) => _hashOnce(hashCons(opts), msg);
-  return _initHasher(hashC, hashCons, info);
-}
-var atitle, hasOwn, aobject, aopts, isLE, swap8IfBE, swap32IfBE, hasHexBuiltin, oidNist;
-var init_utils = __esm({
-  "node_modules/@noble/hashes/utils.js"() {
-    atitle = (title) => title ? `"${title}" ` : "";
-    hasOwn = (o, k) => Object.prototype.hasOwnProperty.call(o, k);
-    aobject = (value, label) => {
-      if (value === null || typeof value !== "object" || Array.isArray(value) || Object.prototype.toString.call(value) !== "[object Object]")
-        throw new TypeError(atitle(label === "object" ? "" : label) + "expected object, got type=" + typeof value);
-    };
-    aopts = (value, label) => {
-      aobject(value, label);
-      if (ArrayBuffer.isView(value))
-        throw new TypeError(`"${label}" expected object, got ArrayBuffer view`);
-      if (hasOwn(value, "__proto__"))
-        throw new TypeError(`"${label}.__proto__" is not allowed`);
-    };
-    isLE = /* @__PURE__ */ (() => new Uint8Array(new Uint32Array([287454020]).buffer)[0] === 68)();
-    swap8IfBE = isLE ? (n) => n : (n) => byteSwap(n) >>> 0;
-    swap32IfBE = isLE ? (u) => u : byteSwap32;
-    hasHexBuiltin = /* @__PURE__ */ (() => (
-      // @ts-ignore
-      typeof Uint8Array.from([]).toHex === "function" && typeof Uint8Array.fromHex === "function"
-    ))();
-    oidNist = (suffix) => ({
-      // Current NIST hashAlgs suffixes used here fit in one DER subidentifier octet.
-      // Larger suffix values would need base-128 OID encoding and a different length byte.
-      oid: Uint8Array.from([6, 9, 96, 134, 72, 1, 101, 3, 4, 2, suffix])
-    });
+var countsOf;
+var init_group_lists = __esm({
+  "src/group_lists.ts"() {
+    "use strict";
+    init_esm();
+    init_errors();
+    init_client_pb();
+    init_ids();
+    init_limits();
+    countsOf = ({ group, unread, mentions, atAll }) => ({ group: groupIdText(group), unread: Number(unread), mentions: Number(mentions), atAll: Number(atAll) });
   }
 });
 
@@ -5295,7 +5377,7 @@ function attachmentOf(wire) {
     thumbhash: some(wire.thumbhash),
     duration: wire.durationMs || void 0,
     waveform: some(wire.waveform),
-    thumbnail: wire.thumbnail.length === 0 ? void 0 : objectIdText(wire.thumbnail)
+    thumbnail: objectIdIfAny(wire.thumbnail)
   };
 }
 function encryptedAttachmentOf(wire) {
@@ -5402,15 +5484,13 @@ async function mediaRequest(access, path, request) {
     const base = access.base();
     if (base === void 0) throw disconnected("not connected now");
     const headers = { authorization: `Bearer ${await access.token(renew)}`, ...request.headers };
+    const send = request.progress !== void 0 && "XMLHttpRequest" in globalThis ? sendWithProgress : fetchAll;
     const response = await send(base + path, { ...request, headers });
     if (response.status < 400 || response.status === 404 && request.mayMiss === true) return response;
     if (response.status === 413 && request.mayBeTooLarge === true) return response;
     if (response.status === 401 && !renew) continue;
     throw errorOf2(response);
   }
-}
-function send(url, request) {
-  return request.progress !== void 0 && "XMLHttpRequest" in globalThis ? sendWithProgress(url, request) : fetchAll(url, request);
 }
 async function fetchAll(url, { method, headers, body, signal, progress }) {
   try {
@@ -5459,23 +5539,23 @@ var init_media_http = __esm({
 
 // src/transfers.ts
 async function transferRequest(access, path, request) {
-  const turns = turnsOfClients.get(access) ?? new Turns();
-  turnsOfClients.set(access, turns);
-  await turns.begin(request.signal);
+  const semaphore = semaphores.get(access) ?? new Semaphore();
+  semaphores.set(access, semaphore);
+  await semaphore.begin(request.signal);
   try {
     return await mediaRequest(access, path, request);
   } finally {
-    turns.end();
+    semaphore.end();
   }
 }
-var Turns, turnsOfClients;
+var Semaphore, semaphores;
 var init_transfers = __esm({
   "src/transfers.ts"() {
     "use strict";
     init_errors();
     init_limits();
     init_media_http();
-    Turns = class {
+    Semaphore = class {
       #running = 0;
       /** The functions that start the waiting transfers, in the order of their arrival. */
       #waiting = /* @__PURE__ */ new Set();
@@ -5504,17 +5584,16 @@ var init_transfers = __esm({
         next?.();
       }
     };
-    turnsOfClients = /* @__PURE__ */ new WeakMap();
+    semaphores = /* @__PURE__ */ new WeakMap();
   }
 });
 
 // src/encryption/places.ts
 async function read(file) {
-  if (file.size > READ_MAX)
-    throw new FolkmootError(Code.TooLarge, "too_large", "the file is too large to remove its place", false);
+  if (file.size > READ_MAX) throw refusalError(Code.TooLarge, "the file is too large to remove its place");
   return new Uint8Array(await file.arrayBuffer());
 }
-function find(bytes2, text, from) {
+function indexOfText(bytes2, text, from) {
   const [first, second] = [text.charCodeAt(0), text.charCodeAt(1)];
   for (let at = bytes2.indexOf(first, from); at >= 0; at = bytes2.indexOf(first, at + 1)) {
     if (bytes2[at + 1] === second && textAt(bytes2, at, text.length) === text) return at;
@@ -5538,16 +5617,20 @@ function eraseGps(tiff) {
 }
 function cleanPicture(bytes2) {
   for (const mark of ["II*\0", "MM\0*"]) {
-    for (let at = find(bytes2, mark, 0); at >= 0; at = find(bytes2, mark, at + 1)) {
+    for (let at = indexOfText(bytes2, mark, 0); at >= 0; at = indexOfText(bytes2, mark, at + 1)) {
       const isExif = at === 0 || /exif/i.test(textAt(bytes2, Math.max(0, at - 8), 8)) || ["\b\0\0\0", "\0\0\0\b"].includes(textAt(bytes2, at + 4, 4));
       if (isExif) eraseGps(bytes2.subarray(at));
     }
   }
-  for (let at = find(bytes2, "<rdf:RDF", 0); at >= 0; at = find(bytes2, "<rdf:RDF", at + 1)) {
-    const ends = [find(bytes2, "</rdf:RDF>", at) + "</rdf:RDF>".length, bytes2.indexOf(255, at), bytes2.indexOf(0, at)];
+  for (let at = indexOfText(bytes2, "<rdf:RDF", 0); at >= 0; at = indexOfText(bytes2, "<rdf:RDF", at + 1)) {
+    const ends = [
+      indexOfText(bytes2, "</rdf:RDF>", at) + "</rdf:RDF>".length,
+      bytes2.indexOf(255, at),
+      bytes2.indexOf(0, at)
+    ];
     bytes2.fill(32, at, Math.min(...ends.filter((end2) => end2 > at)));
   }
-  for (let at = find(bytes2, "moov", 4); at >= 0; at = find(bytes2, "moov", at + 1)) {
+  for (let at = indexOfText(bytes2, "moov", 4); at >= 0; at = indexOfText(bytes2, "moov", at + 1)) {
     if (textAt(bytes2, at + 8, 4) === "mvhd") cleanBoxes(bytes2.subarray(at - 4));
   }
   return bytes2;
@@ -5586,7 +5669,7 @@ async function cleanVideo(file) {
   }
   return new Blob([...parts, file.slice(at)]);
 }
-async function withoutPlaces(file) {
+async function withoutLocation(file) {
   const start = textAt(await read(file.slice(0, 12)), 0, 12);
   if (start.startsWith("PNG\r\n")) return cleanPng(await read(file));
   if (/^(\xff\xd8\xff|RIFF.{4}WEBP|.{4}ftyp(hei|hev|mif|msf|avi))/s.test(start))
@@ -5617,7 +5700,7 @@ __export(files_exports, {
 });
 async function transform(way, secret, file) {
   const key = await crypto.subtle.importKey("raw", secret, "AES-GCM", false, [way]);
-  const size = way === "encrypt" ? PIECE : PIECE + TAG;
+  const size = way === "encrypt" ? PIECE_BYTES : PIECE_BYTES + TAG_BYTES;
   const count = Math.max(1, Math.ceil(file.size / size));
   const hashes = new Uint8Array(32 * count);
   const parts = [];
@@ -5656,7 +5739,7 @@ async function measure(file) {
 }
 async function sealFile2(original, name, claimedType) {
   const type = claimedType.split(";")[0] || "application/octet-stream";
-  const plain = await withoutPlaces(original);
+  const plain = await withoutLocation(original);
   const key = randomBytes(32);
   const [file, hash] = await transform("encrypt", key, plain);
   const { width, height, preview } = await (type.startsWith("image/") ? measure(plain) : void 0) ?? {};
@@ -5685,23 +5768,23 @@ function addressOf(object, read2) {
     url.then((address) => URL.revokeObjectURL(address)).catch(() => {
     });
   };
-  const timer = setTimeout(free, MEDIA_KEY_MS);
-  timer.unref?.();
+  const timer = backgroundTimeout(free, MEDIA_KEY_MS);
   addresses.set(object, { url, timer });
   url.catch(free);
   return url;
 }
-var PIECE, TAG, BATCH, PREVIEW_PIXELS, SAFE_TYPE, addresses;
+var PIECE_BYTES, TAG_BYTES, BATCH, PREVIEW_PIXELS, SAFE_TYPE, addresses;
 var init_files2 = __esm({
   "src/encryption/files.ts"() {
     "use strict";
+    init_backoff();
     init_errors();
     init_file_secret();
     init_ids();
     init_limits();
     init_places();
-    PIECE = 65536;
-    TAG = 16;
+    PIECE_BYTES = 65536;
+    TAG_BYTES = 16;
     BATCH = 64;
     PREVIEW_PIXELS = 640;
     SAFE_TYPE = /^(image\/(jpeg|png|gif|webp|avif|heic)|(audio|video)\/[a-z0-9.-]+)$/;
@@ -5718,17 +5801,6 @@ function attachmentOfJson(text) {
   const placeholder = thumbhash === void 0 ? void 0 : Uint8Array.from(atob(thumbhash), (c) => c.charCodeAt(0));
   const unknown = { width: void 0, height: void 0, duration: void 0, waveform: void 0, thumbnail: void 0 };
   return { ...unknown, ...rest, thumbhash: placeholder };
-}
-function pause(ms, signal) {
-  return new Promise((resolve) => {
-    const end2 = () => {
-      clearTimeout(timer);
-      signal.removeEventListener("abort", end2);
-      resolve();
-    };
-    const timer = setTimeout(end2, ms);
-    signal.addEventListener("abort", end2);
-  });
 }
 var TUS, Upload;
 var init_upload = __esm({
@@ -5767,6 +5839,7 @@ var init_upload = __esm({
       #path;
       #preview;
       #abort = new AbortController();
+      #sleeper = new Sleeper();
       #running = false;
       /** `group.media.upload` makes it. */
       constructor(access, group, file, options) {
@@ -5830,6 +5903,7 @@ var init_upload = __esm({
       }
       #stop() {
         this.#abort.abort();
+        this.#sleeper.wake();
         this.#abort = new AbortController();
       }
       #set(state) {
@@ -5868,7 +5942,7 @@ var init_upload = __esm({
             }
             this.#error = error;
             this.#set("waiting");
-            await pause(Math.max(error.retryAfterMs, fullJitter(++failures, this.#access.random)), signal);
+            await this.#sleeper.sleep(Math.max(error.retryAfterMs, fullJitter(++failures, this.#access.random)));
             if (this.#state === "waiting") this.#set("sending");
           }
         }
@@ -6033,24 +6107,21 @@ function withUploads(message, files = [], media) {
 }
 function sendOf(group, item) {
   try {
-    return encode2(group, item);
+    return create2(SendSchema, {
+      group,
+      clientMsgId: item.clientMsgId ?? new Uint8Array(),
+      kind: item.action ? 2 /* ACTION */ : 1 /* MESSAGE */,
+      body: toBinary(ContentSchema, contentOf(item.text, item, isEncrypted(group))),
+      mentions: item.mentions.map(userIdBytes),
+      mentionsAll: item.mentionsAll ?? false,
+      keepMs: BigInt(Math.ceil(item.keepFor ?? 0)),
+      replyTo: BigInt(item.replyTo ?? 0),
+      thread: BigInt(item.thread ?? 0),
+      alsoInGroup: item.thread !== void 0 && item.alsoInGroup === true
+    });
   } catch (error) {
-    throw new FolkmootError(Code.Invalid, "invalid", asError(error).message, false);
+    throw refusalError(Code.Invalid, asError(error).message);
   }
-}
-function encode2(group, item) {
-  return create2(SendSchema, {
-    group,
-    clientMsgId: item.clientMsgId ?? new Uint8Array(),
-    kind: item.action ? 2 /* ACTION */ : 1 /* MESSAGE */,
-    body: toBinary(ContentSchema, contentOf(item.text, item, isEncrypted(group))),
-    mentions: item.mentions.map(userIdBytes),
-    mentionsAll: item.mentionsAll ?? false,
-    keepMs: BigInt(Math.ceil(item.keepFor ?? 0)),
-    replyTo: BigInt(item.replyTo ?? 0),
-    thread: BigInt(item.thread ?? 0),
-    alsoInGroup: item.thread !== void 0 && item.alsoInGroup === true
-  });
 }
 var FORWARDED_FROM_MAX;
 var init_posts = __esm({
@@ -6739,16 +6810,16 @@ var init_blake3 = __esm({
         b3Compress(buf, bufPos, this.state, this.state, fromNumL(counter), fromNumH(counter), this.pos, flags, false);
         this.chunkPos += 1;
         if (this.chunkPos === 16 || isLast) {
-          const { IV: IV3, stack, buffer32 } = this;
+          const { IV: IV2, stack, buffer32 } = this;
           const chunk = this.state;
           let spare;
-          for (let chunks = this.chunksDone + 1; isLast || !(chunks & 1); chunks = Math.floor(chunks / 2)) {
+          for (let chunks2 = this.chunksDone + 1; isLast || !(chunks2 & 1); chunks2 = Math.floor(chunks2 / 2)) {
             const left = stack.pop();
             if (!left)
               break;
             buffer32.set(left, 0);
             buffer32.set(chunk, 8);
-            chunk.set(IV3);
+            chunk.set(IV2);
             b3Compress(buffer32, 0, chunk, chunk, 0, 0, 64, this.flags | B3_Flags.PARENT, false);
             if (spare)
               clean(spare);
@@ -6758,7 +6829,7 @@ var init_blake3 = __esm({
           this.chunkPos = 0;
           stack.push(chunk);
           const next = spare || new Int32Array(8);
-          next.set(IV3);
+          next.set(IV2);
           this.state = next;
         }
         this.pos = 0;
@@ -6768,17 +6839,17 @@ var init_blake3 = __esm({
       _cloneInto(to) {
         const staleOutput = !!to && to.finished && !to.destroyed;
         to = super._cloneInto(to);
-        const { IV: IV3, flags, state, chunkPos, posOut, chunkOut, stack, chunksDone } = this;
+        const { IV: IV2, flags, state, chunkPos, posOut, chunkOut, stack, chunksDone } = this;
         to.state.set(state);
         to.stack = stack.map((i2) => Int32Array.from(i2));
-        if (IV3 === B3_IV) {
+        if (IV2 === B3_IV) {
           if (to.IV !== B3_IV)
             clean(to.IV);
           to.IV = B3_IV;
         } else if (to.IV === B3_IV) {
-          to.IV = IV3.slice();
+          to.IV = IV2.slice();
         } else {
-          to.IV.set(IV3);
+          to.IV.set(IV2);
         }
         to.flags = flags;
         to.chunkPos = chunkPos;
@@ -6961,9 +7032,9 @@ var init_group_settings = __esm({
       /** Those of the two that have arrived since the client can have missed a push. */
       current = {};
       /** `Group` makes it. */
-      constructor(group, changed3) {
+      constructor(group, changed2) {
         this.#group = group;
-        this.#changed = changed3;
+        this.#changed = changed2;
       }
       /** The settings, as far as this client has read them. */
       get known() {
@@ -6982,7 +7053,7 @@ var init_group_settings = __esm({
           rules: rulesOf(value.rules),
           keepFor: Number(value.keepMs),
           keepMessages: Number(value.keepMessages),
-          picture: value.picture.length === 0 ? void 0 : objectIdText(value.picture),
+          picture: objectIdIfAny(value.picture),
           key: value.key || void 0,
           data: dataFromWire(value.data),
           dissolved: value.dissolved,
@@ -7223,14 +7294,14 @@ function readEntry(sealed) {
     time: Number(header.saidMs) || hlcMillis(header.hlc),
     id: header.id.length === 0 ? "" : messageIdText(header.id),
     kind,
-    sender: userText(header.sender),
+    sender: userIdOrEmpty(header.sender),
     nick: header.nick,
-    subject: userText(header.subject),
+    subject: userIdOrEmpty(header.subject),
     ...body,
     erased: erased2,
-    mentions: header.mentions.map(userText),
+    mentions: header.mentions.map(userIdOrEmpty),
     mentionsAll: header.mentionsAll,
-    answers: userText(header.answers) || void 0,
+    answers: userIdOrEmpty(header.answers) || void 0,
     count: Number(header.count),
     atAll: Number(header.atAll),
     clientMsgId: header.clientMsgId,
@@ -7239,7 +7310,7 @@ function readEntry(sealed) {
     header
   };
 }
-var CHAIN_LEN, utf8, checksum, anonymousChecksum, KINDS, userText, EMPTY, isMessage2, isOverwritten, bySeq;
+var CHAIN_LEN, utf8, checksum, anonymousChecksum, KINDS, EMPTY, isMessage2, isOverwritten, bySeq;
 var init_entry = __esm({
   "src/entry.ts"() {
     "use strict";
@@ -7278,10 +7349,9 @@ var init_entry = __esm({
       [16 /* LISTED */]: "listed",
       [17 /* SLOW */]: "slow"
     };
-    userText = (id) => id.length === 0 ? "" : userIdText(id);
     EMPTY = { text: "", fallback: false, ...NO_EXTRAS, packet: void 0 };
     isMessage2 = ({ kind }) => kind === "message" || kind === "action" || kind === "notice";
-    isOverwritten = (edit, later2) => edit.kind === "edit" && later2.kind === "edit" && !later2.erased && edit.sender === later2.sender && edit.signer === later2.signer && edit.attachments.length + edit.mentions.length + edit.header.removedMentions.length === 0 && !edit.header.removesMentionOfAll;
+    isOverwritten = (edit, later) => edit.kind === "edit" && later.kind === "edit" && !later.erased && edit.sender === later.sender && edit.signer === later.signer && edit.attachments.length + edit.mentions.length + edit.header.removedMentions.length === 0 && !edit.header.removesMentionOfAll;
     bySeq = (one, other) => one.seq - other.seq;
   }
 });
@@ -7296,8 +7366,8 @@ function sameReactions(some2, others) {
 function withExpected(reactions, { emoji, on }) {
   const known = reactions.find((one) => one.emoji === emoji);
   if ((known?.own ?? false) === on) return reactions;
-  const changed3 = { emoji, count: (known?.count ?? 0) + (on ? 1 : -1), own: on };
-  return known === void 0 ? [...reactions, changed3] : reactions.map((one) => one === known ? changed3 : one).filter(({ count }) => count > 0);
+  const changed2 = { emoji, count: (known?.count ?? 0) + (on ? 1 : -1), own: on };
+  return known === void 0 ? [...reactions, changed2] : reactions.map((one) => one === known ? changed2 : one).filter(({ count }) => count > 0);
 }
 var NOT_COUNTED, NO_REPLIES, NO_REACTIONS, Latest, Responses;
 var init_responses = __esm({
@@ -7709,16 +7779,14 @@ var init_view = __esm({
       }
       /** @internal Shows a reaction of this user, or its removal, until a server confirms it or the result is called. */
       expectReaction(seq, emoji, on) {
-        const ends = [this.#responses.expect(seq, emoji, on), ...[...this.#linked].map((view) => view.expectReaction(seq, emoji, on))];
-        this.#report([seq]);
-        return () => {
-          for (const end2 of ends) end2();
-          this.#report([seq]);
-        };
+        return this.#expect(seq, (responses) => responses.expect(seq, emoji, on));
       }
       /** @internal The same for a vote. */
       expectVote(seq, choices) {
-        const ends = [this.#responses.expectVote(seq, choices), ...[...this.#linked].map((view) => view.expectVote(seq, choices))];
+        return this.#expect(seq, (responses) => responses.expectVote(seq, choices));
+      }
+      #expect(seq, begin) {
+        const ends = [begin(this.#responses), ...[...this.#linked].map((view) => view.#expect(seq, begin))];
         this.#report([seq]);
         return () => {
           for (const end2 of ends) end2();
@@ -7835,17 +7903,13 @@ var edit_text_exports = {};
 __export(edit_text_exports, {
   editText: () => editText
 });
-async function editText(...edit) {
-  for (const pauseMs of PAUSES_MS) {
-    try {
-      return await editOnce(...edit);
-    } catch (error) {
-      if (asError(error).code !== Code.Conflict) throw error;
-    }
+function editText(...edit) {
+  const attempt = () => editOnce(...edit);
+  return withRetries(attempt, ({ code }, failures) => {
+    if (code !== Code.Conflict) return void 0;
     edit[5] = void 0;
-    await new Promise((resolve) => setTimeout(resolve, pauseMs));
-  }
-  return editOnce(...edit);
+    return PAUSES_MS[failures - 1];
+  });
 }
 async function editOnce(session, group, seq, text, { preview: newPreview, ...mentions }, clientMsgId) {
   const found = await session.request({ case: "getMessages", value: { group, seqs: [BigInt(seq)] } }, "messages");
@@ -7859,18 +7923,12 @@ async function editOnce(session, group, seq, text, { preview: newPreview, ...men
   if (clientMsgId && sameBytes(header.clientMsgId, clientMsgId)) return Number(header.seq);
   const isOwn = signer === "current" && sameBytes(header.sender, session.welcome.user) && Number(header.target || header.seq) === seq;
   if (isEncrypted(group) && !isOwn)
-    throw new FolkmootError(
-      Code.Forbidden,
-      "forbidden",
-      "the present keys of this user have not signed the message",
-      false
-    );
+    throw refusalError(Code.Forbidden, "the present keys of this user have not signed the message");
   const { kind, data, preview: oldPreview } = fromBinary(ContentSchema, openings.get(latest)?.content ?? latest.body);
   const preview = newPreview === void 0 && oldPreview && text.includes(oldPreview.url) ? oldPreview : newPreview;
   const fallback = text === "" && message.attachments.length > 0;
   const words2 = fallback ? inWords(message.attachments) : text;
-  const content = create2(ContentSchema, { text: words2, fallback, kind, data, ...preview && { preview } });
-  const body = toBinary(ContentSchema, content);
+  const body = encodeBody(ContentSchema, { text: words2, fallback, kind, data, ...preview && { preview } });
   return act(session, group, 13 /* EDIT */, {
     ...mentions,
     target: seq,
@@ -7886,6 +7944,7 @@ var init_edit_text = __esm({
     init_esm();
     init_act();
     init_attachments();
+    init_backoff();
     init_entry();
     init_errors();
     init_entry_pb();
@@ -8023,41 +8082,6 @@ var init_old_messages = __esm({
   }
 });
 
-// src/group_lists.ts
-async function allPages(read2) {
-  const pages = [];
-  while (pages.length < LIST_PAGES) {
-    const page = await read2(pages.at(-1)?.next ?? new Uint8Array());
-    pages.push(page);
-    if (page.next.length === 0) return pages;
-  }
-  throw protocolError(`the list of groups has more than ${LIST_PAGES} pages`);
-}
-async function readUnread(server) {
-  const pages = await allPages((page) => server.request({ case: "getUnread", value: { page } }, "unread"));
-  return create2(UnreadSchema, { groups: pages.flatMap(({ groups }) => groups), unknown: pages.flatMap(({ unknown }) => unknown) });
-}
-async function readUnreadCounts(server) {
-  const { groups, unknown } = await readUnread(server);
-  return { groups: groups.map(countsOf), unknown: unknown.map(groupIdText) };
-}
-async function readGroups(server) {
-  const pages = await allPages((page) => server.request({ case: "listGroups", value: { page } }, "groups"));
-  return pages.flatMap(({ groups }) => groups).map((summary) => ({ ...countsOf(summary), name: summary.name }));
-}
-var countsOf;
-var init_group_lists = __esm({
-  "src/group_lists.ts"() {
-    "use strict";
-    init_esm();
-    init_errors();
-    init_client_pb();
-    init_ids();
-    init_limits();
-    countsOf = ({ group, unread, mentions, atAll }) => ({ group: groupIdText(group), unread: Number(unread), mentions: Number(mentions), atAll: Number(atAll) });
-  }
-});
-
 // src/meetings.ts
 var meetings_exports = {};
 __export(meetings_exports, {
@@ -8067,11 +8091,9 @@ var Meeting;
 var init_meetings = __esm({
   "src/meetings.ts"() {
     "use strict";
-    init_esm();
     init_backoff();
     init_emitter();
     init_errors();
-    init_nearby_pb();
     init_ids();
     init_limits();
     Meeting = class _Meeting extends Emitter {
@@ -8105,19 +8127,11 @@ var init_meetings = __esm({
        */
       async enter() {
         const end2 = Date.now() + ENTER_MS;
-        for (let attempt2 = 0; ; attempt2++) {
-          try {
-            return await this.#enter();
-          } catch (thrown) {
-            const error = asError(thrown);
-            const wait = Math.max(error.retryAfterMs, fullJitter(attempt2, this.#host.random));
-            if (!error.temporary || Date.now() + wait >= end2) throw error;
-            await new Promise((resolve) => setTimeout(resolve, wait));
-          }
-        }
-      }
-      async #enter() {
-        const { group } = await this.#host.session().request({ case: "enterMeeting", value: this.#where }, "groupCreated");
+        const request = async () => this.#host.session().request({ case: "enterMeeting", value: this.#where }, "groupCreated");
+        const { group } = await withRetries(request, (error, failures) => {
+          const wait = Math.max(error.retryAfterMs, fullJitter(failures - 1, this.#host.random));
+          return error.temporary && Date.now() + wait < end2 ? wait : void 0;
+        });
         this.#stop();
         return this.#host.open(groupIdText(group));
       }
@@ -8125,12 +8139,9 @@ var init_meetings = __esm({
       leave() {
         if (this.over) return;
         this.#stop();
-        const value = create2(LeaveMeetingSchema, this.#where);
-        try {
-          this.#host.session().request({ case: "leaveMeeting", value }, "ok").catch(() => {
-          });
-        } catch {
-        }
+        const leave = async () => this.#host.session().request({ case: "leaveMeeting", value: this.#where }, "ok");
+        leave().catch(() => {
+        });
       }
       async #ask() {
         const { people, count } = await this.#host.session().request({ case: "meet", value: this.#where }, "meeting");
@@ -8293,6 +8304,7 @@ var countUnreadThreads, ALL_THREADS, keyOf, ThreadMarks;
 var init_thread_marks = __esm({
   "src/thread_marks.ts"() {
     "use strict";
+    init_collections();
     init_limits();
     countUnreadThreads = (followed) => [...followed].filter((thread) => thread.unread > 0).length;
     ALL_THREADS = 0;
@@ -8308,11 +8320,8 @@ var init_thread_marks = __esm({
         const { group, root, seq } = record;
         const key = keyOf(group, root);
         const mark = { group, root, follow: record.follow ?? this.#waiting.get(key)?.follow };
-        const read2 = Math.max(seq, this.#read.get(key) ?? 0);
         this.#waiting.set(key, mark);
-        this.#read.delete(key);
-        this.#read.set(key, read2);
-        if (this.#read.size > THREAD_MARKS_MAX) this.#read.delete(this.#read.keys().next().value);
+        remember(this.#read, key, Math.max(seq, this.#read.get(key) ?? 0), THREAD_MARKS_MAX);
         const end2 = () => this.#waiting.get(key) === mark && this.#waiting.delete(key);
         done2.then(end2, () => end2() && this.#read.delete(key));
       }
@@ -8363,6 +8372,7 @@ var mentionFromWire, isNamedInGroup, MentionMarks;
 var init_mention_marks = __esm({
   "src/mention_marks.ts"() {
     "use strict";
+    init_collections();
     init_limits();
     init_thread_marks();
     mentionFromWire = ({ seq, entry, thread, ofAll }) => ({
@@ -8373,7 +8383,7 @@ var init_mention_marks = __esm({
     });
     isNamedInGroup = ({ thread, isForAll }) => thread === void 0 && !isForAll;
     MentionMarks = class {
-      /** For a group, a thread or a message: the mentions that were made up to this seq are read. */
+      /** For a group, a thread or a message, the seq up to which its mentions are read. */
       #read = /* @__PURE__ */ new Map();
       /** Takes a new record of the outbox. */
       take(record) {
@@ -8384,10 +8394,7 @@ var init_mention_marks = __esm({
         if (record.kind === "mentionMark") for (const seq of record.seqs) this.#raise(`${group} ${seq}`, record.seq);
       }
       #raise(key, seq) {
-        const read2 = Math.max(seq, this.#read.get(key) ?? 0);
-        this.#read.delete(key);
-        this.#read.set(key, read2);
-        if (this.#read.size > MENTION_MARKS_MAX) this.#read.delete(this.#read.keys().next().value);
+        remember(this.#read, key, Math.max(seq, this.#read.get(key) ?? 0), MENTION_MARKS_MAX);
       }
       /** The seq up to which a mark has ended all of the group's mentions outside threads. */
       readTo(group) {
@@ -8450,15 +8457,15 @@ function keptOf({ group, value }) {
   const notices = (value?.notices ?? []).filter(({ about }) => about === void 0).map(({ id, text, sender, bot, behind, atMs, untilMs }) => ({
     id: hex(id),
     text,
-    sender: sender.length === 0 ? "" : userIdText(sender),
+    sender: userIdOrEmpty(sender),
     behind: Number(behind),
     time: Number(atMs),
     until: Number(untilMs),
     ...bot === "" ? {} : { bot }
   }));
-  const { changed: changed3 = 0n, drafted = 0n, draft = "", mutedUntilMs = 0n, folder, markedUnread, unreadFrom, joinRefusal: refusal } = value ?? {};
+  const { changed: changed2 = 0n, drafted = 0n, draft = "", mutedUntilMs = 0n, folder, markedUnread, unreadFrom, joinRefusal: refusal } = value ?? {};
   return [groupIdText(group), {
-    changed: hlcText(changed3),
+    changed: hlcText(changed2),
     drafted: hlcText(drafted),
     draft,
     hidden,
@@ -8529,7 +8536,7 @@ var init_own_values = __esm({
       }
       /** Empty states for the groups of which the server has sent none since `doubt`. */
       get unconfirmed() {
-        return [...this.groups].filter(([, { changed: changed3 }]) => changed3 === DOUBTED).map(([group]) => [group, { ...NOTHING, changed: hlcText(1n) }]);
+        return [...this.groups].filter(([, { changed: changed2 }]) => changed2 === DOUBTED).map(([group]) => [group, { ...NOTHING, changed: hlcText(1n) }]);
       }
       /** Takes a state of the server. Returns false if this client knows it, or a later one. */
       take(group, now) {
@@ -8626,7 +8633,7 @@ function knownOf(summary) {
     shown: {
       group: groupIdText(summary.group),
       name,
-      peer: userText2(peer) || void 0,
+      peer: userIdOrEmpty(peer) || void 0,
       unread: Number(unread),
       mentions: Number(mentions) - countNamed(unreadMentions),
       applicants,
@@ -8634,7 +8641,7 @@ function knownOf(summary) {
       notify: notifyAbout(notify),
       pinned,
       hidden,
-      picture: picture.length === 0 ? void 0 : objectIdText(picture),
+      picture: objectIdIfAny(picture),
       data: dataFromWire(summary.data),
       mentionsAll: Number(summary.atAll) - countForAll(unreadMentions),
       unreadMentions,
@@ -8647,7 +8654,7 @@ function knownOf(summary) {
       ...isEncrypted(summary.group) && { waits: summary.waits },
       last: last && {
         seq: Number(last.seq),
-        sender: userText2(last.sender),
+        sender: userIdOrEmpty(last.sender),
         nick: last.nick,
         time: Number(last.saidMs) || hlcMillis(last.hlc),
         text: last.text,
@@ -8711,7 +8718,7 @@ function inOrder2(a, b) {
   if (a.time !== b.time) return a.time > b.time ? -1 : 1;
   return hex(groupIdBytes(a.shown.group)) > hex(groupIdBytes(b.shown.group)) ? -1 : 1;
 }
-var userText2, countNamed, countForAll, readCount;
+var countNamed, countForAll, readCount;
 var init_conversation_rows = __esm({
   "src/conversation_rows.ts"() {
     "use strict";
@@ -8723,7 +8730,6 @@ var init_conversation_rows = __esm({
     init_opened();
     init_own_values();
     init_settings();
-    userText2 = (id) => id.length === 0 ? "" : userIdText(id);
     countNamed = (mentions) => mentions.filter(isNamedInGroup).length;
     countForAll = (mentions) => mentions.filter(({ isForAll }) => isForAll).length;
     readCount = ({ shown: shown2, count }, cursor) => cursor === void 0 ? 0 : cursor.seq >= (shown2.headSeq ?? Infinity) ? count : cursor.count;
@@ -8921,14 +8927,14 @@ function mentionsOf(known, { me, isBlocked }, readTo, news) {
   }
   return listed;
 }
-function beginningOf(text) {
+function truncateLine(text) {
   const bytes2 = new TextEncoder().encode(text);
   let end2 = LAST_LINE_BYTES;
   if (bytes2.length <= end2) return text;
   while (bytes2[end2] >> 6 === 2) end2--;
   return new TextDecoder().decode(bytes2.subarray(0, end2));
 }
-function changed2(line, entries) {
+function withChanges(line, entries) {
   let { text, nick, recalled } = line;
   for (const entry of entries) {
     if (entry.header.anonymizes.includes(BigInt(line.seq))) nick = "";
@@ -8937,7 +8943,7 @@ function changed2(line, entries) {
     if (entry.header.forgets) nick = "";
     recalled ||= entry.kind === "recall";
   }
-  return { ...line, nick, recalled, text: recalled ? "" : beginningOf(text) };
+  return { ...line, nick, recalled, text: recalled ? "" : truncateLine(text) };
 }
 function lineOf(known, log, news, kept, now) {
   const endOf = ({ header, time: time2 }) => Math.min(Number(header.eraseAtMs) || Infinity, time2 + (log.keepFor || Infinity));
@@ -8947,11 +8953,11 @@ function lineOf(known, log, news, kept, now) {
   const { time, expires = 0 } = known;
   const isOutdated = last && found && found.seq >= last.seq && found.header.saidMs === 0n;
   if (last && !isOutdated && !isHidden2(kept, last.seq) && (expires || Infinity) > now) {
-    return { last: changed2(last, news), time, expires };
+    return { last: withChanges(last, news), time, expires };
   }
   if (found !== void 0) {
     const { seq, sender, nick, hlc: hlc2, text, erased: erased2 } = found;
-    const line = changed2({ seq, sender, nick, time: found.time, text, recalled: erased2 }, log.entries);
+    const line = withChanges({ seq, sender, nick, time: found.time, text, recalled: erased2 }, log.entries);
     return {
       last: line,
       time: hlcText(found.header.saidMs << 16n || hlc2 & ~0xffffn),
@@ -8965,7 +8971,7 @@ function advanced(known, log, kept, now) {
   const { headSeq } = known.shown;
   if (known.readTo === void 0 || headSeq === void 0) return void 0;
   if (known.shown.others?.length) return void 0;
-  const shown2 = { ...known.shown, ...pushedOf(log) };
+  const shown2 = { ...known.shown, ...pushedFieldsOf(log) };
   if (log.tip < headSeq) return { ...known, shown: shown2 };
   const news = log.entries.filter(({ seq }) => seq > headSeq);
   const needsServer = ({ kind, settings, subject }) => kind === "dissolve" || settings?.keepFor !== void 0 || kind === "role" && subject === log.me && !log.value;
@@ -8983,7 +8989,7 @@ function advanced(known, log, kept, now) {
     readTo
   };
 }
-var pushedOf;
+var pushedFieldsOf;
 var init_open_row = __esm({
   "src/open_row.ts"() {
     "use strict";
@@ -8994,11 +9000,11 @@ var init_open_row = __esm({
     init_mention_marks();
     init_own_values();
     init_thread_marks();
-    pushedOf = ({ value, profile, threads, isAdmin }) => ({
+    pushedFieldsOf = ({ value, profile, threads, isAdmin }) => ({
       ...profile?.name && { name: profile.name },
       ...threads && { threads: countUnreadThreads(threads) },
       ...value && {
-        picture: value.picture.length === 0 ? void 0 : objectIdText(value.picture),
+        picture: objectIdIfAny(value.picture),
         data: dataFromWire(value.data),
         key: value.key || void 0,
         applicants: isAdmin ? value.applicants : 0
@@ -9396,7 +9402,7 @@ var init_inflate_native = __esm({
 // src/visitor.ts
 function refusalForVisitor(request) {
   if (ALLOWED.test(request)) return void 0;
-  return new FolkmootError(Code.Forbidden, "forbidden", "a visitor only watches: connect with a user's token", false);
+  return refusalError(Code.Forbidden, "a visitor only watches: connect with a user's token");
 }
 var ALLOWED;
 var init_visitor = __esm({
@@ -9415,7 +9421,7 @@ async function reachesNode(Sockets, urls) {
 async function opens(WebSocket, url) {
   let isOpen2 = false;
   let socket;
-  const attempt2 = new Promise((resolve) => {
+  const attempt = new Promise((resolve) => {
     const opening = socket = new WebSocket(url);
     opening.onclose = opening.onerror = () => resolve();
     opening.onopen = () => {
@@ -9424,7 +9430,7 @@ async function opens(WebSocket, url) {
       opening.close(1e3);
     };
   });
-  await atMost(REACH_DEADLINE_MS, attempt2);
+  await atMost(REACH_DEADLINE_MS, attempt);
   if (!isOpen2) socket?.close(1e3);
   return isOpen2;
 }
@@ -9439,8 +9445,8 @@ function replyOf(body, expect) {
   return body.value;
 }
 function isForEncrypted({ value, case: name }) {
-  const { group, encrypted: encrypted2 } = value;
-  return Boolean(encrypted2) || group !== void 0 && isEncrypted(group) && name !== "getCall";
+  const { group, encrypted } = value;
+  return Boolean(encrypted) || group !== void 0 && isEncrypted(group) && name !== "getCall";
 }
 var isUnexplained, PING, isReply2, isArrayBuffer, Session;
 var init_session = __esm({
@@ -9448,6 +9454,7 @@ var init_session = __esm({
     "use strict";
     init_esm();
     init_backoff();
+    init_collections();
     init_errors();
     init_client_pb();
     init_ids();
@@ -9552,10 +9559,7 @@ var init_session = __esm({
       }
       /** Waits for a time, for the end of the session or for `until`. */
       async pause(ms, until) {
-        let timer;
-        const time = new Promise((resolve) => timer = setTimeout(resolve, ms));
-        await Promise.race([this.ended, time, until ?? time]);
-        clearTimeout(timer);
+        await atMost(ms, Promise.race([this.ended, until ?? this.ended]));
       }
       /**
        * Resolves with a session from `open` that can replace this one without a failed request: it sends the new ones, and
@@ -9593,10 +9597,7 @@ var init_session = __esm({
       }
       /** Tells the server not to send the entries of these groups any more. */
       async deactivate(groups) {
-        const requests = [];
-        for (let at = 0; at < groups.length; at += ACTIVE_GROUPS_MAX) {
-          requests.push(this.request({ case: "deactivate", value: { groups: groups.slice(at, at + ACTIVE_GROUPS_MAX) } }, "ok"));
-        }
+        const requests = chunks(groups, ACTIVE_GROUPS_MAX).map((some2) => this.request({ case: "deactivate", value: { groups: some2 } }, "ok"));
         await Promise.all(requests).catch(() => {
         });
       }
@@ -10017,8 +10018,8 @@ function sha256Compress(S, W) {
   S[6] = G + S[6] | 0;
   S[7] = H + S[7] | 0;
 }
-function sha256OneShotCore(input, len, IV3, outputLen, W, S) {
-  S.set(IV3);
+function sha256OneShotCore(input, len, IV2, outputLen, W, S) {
+  S.set(IV2);
   for (let start = 0; ; start += 64) {
     const blockLen = Math.min(64, Math.max(0, len - start));
     let pos = 0;
@@ -10046,14 +10047,14 @@ function sha256OneShotCore(input, len, IV3, outputLen, W, S) {
     setBig32(out, pos, S[pos >>> 2]);
   return out;
 }
-function sha256HashOneShot(input, len, IV3, outputLen) {
+function sha256HashOneShot(input, len, IV2, outputLen) {
   const shared = !sha256OneShotBusy;
   const W = shared ? SHA256_W : new Int32Array(16);
   const S = shared ? SHA256_S : new Int32Array(8);
   if (shared)
     sha256OneShotBusy = true;
   try {
-    return sha256OneShotCore(input, len, IV3, outputLen, W, S);
+    return sha256OneShotCore(input, len, IV2, outputLen, W, S);
   } finally {
     for (let i2 = 0; i2 < 16; i2++)
       W[i2] = 0;
@@ -10063,9 +10064,9 @@ function sha256HashOneShot(input, len, IV3, outputLen) {
       sha256OneShotBusy = false;
   }
 }
-function sha256Wrap(stateful, IV3) {
+function sha256Wrap(stateful, IV2) {
   const outputLen = stateful.outputLen;
-  return _wrapShortHash(stateful, 119, (input, len) => sha256HashOneShot(input, len, IV3, outputLen));
+  return _wrapShortHash(stateful, 119, (input, len) => sha256HashOneShot(input, len, IV2, outputLen));
 }
 var SHA256_K, SHA256_W, sha256OneShotBusy, SHA256_S, SHA2_32B, _SHA256, sha256;
 var init_sha2 = __esm({
@@ -10083,10 +10084,10 @@ var init_sha2 = __esm({
     SHA2_32B = class extends HashMD {
       // Chaining value in one Int32Array(8), updated in place by the shared sha256Compress().
       S;
-      constructor(outputLen, IV3) {
+      constructor(outputLen, IV2) {
         super(64, outputLen, 8, false);
         const S = new Int32Array(8);
-        S.set(IV3);
+        S.set(IV2);
         this.S = S;
       }
       get() {
@@ -10133,16 +10134,14 @@ function needSession({ host }) {
 async function ask(context, request, expect) {
   return replyOf(await needSession(context).forward(request), expect);
 }
-function remember2(map, key, value, most) {
-  map.delete(key);
-  map.set(key, value);
-  if (map.size > most) map.delete(map.keys().next().value);
-}
+var readGroupKeys;
 var init_host = __esm({
   "src/encryption/host.ts"() {
     "use strict";
     init_errors();
+    init_ids();
     init_session();
+    readGroupKeys = (context, group, withTree = false) => ask(context, { case: "getGroupKeys", value: { group: groupIdBytes(group), withTree } }, "groupKeys");
   }
 });
 
@@ -10152,12 +10151,12 @@ function ifRefused(thrown) {
   if (error.temporary || error.name === "closed") throw error;
   return void 0;
 }
-var PASSING, Core;
+var TEMPORARY_CODES, Core;
 var init_core = __esm({
   "src/encryption/core.ts"() {
     "use strict";
     init_errors();
-    PASSING = ["refresh_first", "not_ready", "no_keys", "crashed"];
+    TEMPORARY_CODES = ["refresh_first", "not_ready", "no_keys", "crashed"];
     Core = class {
       #load;
       #port;
@@ -10179,7 +10178,8 @@ var init_core = __esm({
           return await port.call(name, input);
         } catch (error) {
           const [{ code }, { message }] = [error, asError(error)];
-          if (port !== void 0 && typeof code === "string") throw encryptionError(code, message, PASSING.includes(code));
+          if (port !== void 0 && typeof code === "string")
+            throw encryptionError(code, message, TEMPORARY_CODES.includes(code));
           if (this.#isClosed) throw closedError();
           if (this.#port === starting) this.#stop();
           throw encryptionError("not_loaded", `cannot run the encryption: ${message}`, true);
@@ -10220,12 +10220,12 @@ async function takeHandover(context, own, tag, sealed) {
     const group = hex(pair.subarray(0, PLACED_LEN));
     groups[group] = [...groups[group] ?? [], hex(pair.subarray(PLACED_LEN))];
   }
-  await context.vault.setJson(NAME, groups);
+  await context.vault.setJson(HANDOVER_RECORD, groups);
 }
 async function handedReaders({ vault }, group) {
-  return (await vault.getJson(NAME))[hex(groupIdBytes(group))] ?? [];
+  return (await vault.getJson(HANDOVER_RECORD))[hex(groupIdBytes(group))] ?? [];
 }
-var NAME, PAIR_LEN, PAIRS;
+var HANDOVER_RECORD, PAIR_LEN, PAIRS;
 var init_handover = __esm({
   "src/encryption/handover.ts"() {
     "use strict";
@@ -10233,24 +10233,24 @@ var init_handover = __esm({
     init_utils();
     init_ids();
     init_core();
-    NAME = "group.handover";
+    HANDOVER_RECORD = "group.handover";
     PAIR_LEN = 2 * PLACED_LEN;
     PAIRS = 768;
   }
 });
 
 // src/encryption/timers.ts
-var PAUSE_STEP_MS, SLOW_MS, GIVEN_UP_MS, ASK_AGAIN_MIN_MS, ASK_AGAIN_MAX_MS, Timers, askAgainAfter, backOff;
+var PAUSE_STEP_MS, SLOW_FAILURE_MS, FAIL_FAST_MS, POLL_MIN_MS, POLL_MAX_MS, Timers, pollInterval, backOffMs, backOff;
 var init_timers = __esm({
   "src/encryption/timers.ts"() {
     "use strict";
     init_backoff();
     init_errors();
     PAUSE_STEP_MS = 500;
-    SLOW_MS = 2e3;
-    GIVEN_UP_MS = 1e4;
-    ASK_AGAIN_MIN_MS = 2e3;
-    ASK_AGAIN_MAX_MS = 9e5;
+    SLOW_FAILURE_MS = 2e3;
+    FAIL_FAST_MS = 1e4;
+    POLL_MIN_MS = 2e3;
+    POLL_MAX_MS = 9e5;
     Timers = class {
       #slowFailures = /* @__PURE__ */ new Map();
       #waiting = /* @__PURE__ */ new Map();
@@ -10273,8 +10273,8 @@ var init_timers = __esm({
             const error = asError(thrown);
             this.#failed(name, error);
             if (!canSucceedLater(error) || error.code === LocalCode.Disconnected) return;
-            const pause3 = fullJitter(failures) + Math.min(failures, 120) * PAUSE_STEP_MS;
-            this.run(name, Math.max(error.retryAfterMs, pause3), work, failures + 1);
+            const pause2 = fullJitter(failures) + Math.min(failures, 120) * PAUSE_STEP_MS;
+            this.run(name, Math.max(error.retryAfterMs, pause2), work, failures + 1);
           });
         }, ms);
         this.#waiting.set(name, { timer, at });
@@ -10289,9 +10289,9 @@ var init_timers = __esm({
         try {
           return await work();
         } catch (error) {
-          if (performance.now() - start > SLOW_MS && asError(error).code !== LocalCode.Disconnected) {
+          if (performance.now() - start > SLOW_FAILURE_MS && asError(error).code !== LocalCode.Disconnected) {
             this.#slowFailures.set(name, error);
-            this.run(`ask for ${name} again`, GIVEN_UP_MS, async () => this.#slowFailures.delete(name));
+            this.run(`ask for ${name} again`, FAIL_FAST_MS, async () => this.#slowFailures.delete(name));
           }
           throw error;
         }
@@ -10301,17 +10301,19 @@ var init_timers = __esm({
         for (const { timer } of this.#waiting.values()) clearTimeout(timer);
       }
     };
-    askAgainAfter = (since = -Infinity) => Math.min(Math.max((performance.now() - since) / 10, ASK_AGAIN_MIN_MS), ASK_AGAIN_MAX_MS);
-    backOff = (attempt2) => new Promise((resolve) => setTimeout(resolve, fullJitter(Math.min(attempt2, 3))));
+    pollInterval = (since = -Infinity) => Math.min(Math.max((performance.now() - since) / 10, POLL_MIN_MS), POLL_MAX_MS);
+    backOffMs = (attempt) => fullJitter(Math.min(attempt, 3));
+    backOff = (attempt) => sleep(backOffMs(attempt));
   }
 });
 
 // src/encryption/device.ts
-var OWN, NOTES, WRITE_TRIES, DEVICES_MOST, USERS_AT_ONCE, noKeys, rowsOf, Device;
+var KEYS_RECORD, NOTES_RECORD, WRITE_TRIES, DEVICES_MAX, USERS_AT_ONCE, noKeys, rowsOf, Device;
 var init_device = __esm({
   "src/encryption/device.ts"() {
     "use strict";
     init_esm();
+    init_backoff();
     init_errors();
     init_keys_pb();
     init_ids();
@@ -10319,10 +10321,10 @@ var init_device = __esm({
     init_handover();
     init_host();
     init_timers();
-    OWN = "device";
-    NOTES = "device.notes";
+    KEYS_RECORD = "device";
+    NOTES_RECORD = "device.notes";
     WRITE_TRIES = 8;
-    DEVICES_MOST = 10;
+    DEVICES_MAX = 10;
     USERS_AT_ONCE = 200;
     noKeys = () => encryptionError("no_keys", "this device has no keys: set them up, link it, or enter the recovery key", true);
     rowsOf = ({ devices, ownKeys }) => ({ signed: devices?.signed ?? new Uint8Array(), ownKeys });
@@ -10337,7 +10339,7 @@ var init_device = __esm({
       /** This device's keys, as last read from or written to the vault. */
       #own;
       #status;
-      #answer;
+      #latestRows;
       #loading;
       #refreshed;
       #isTiedToSession = false;
@@ -10346,16 +10348,17 @@ var init_device = __esm({
        * rows, and has heard of no change.
        */
       #isWelcomeCurrent = false;
-      constructor(context, changed3) {
+      constructor(context, changed2) {
         this.#context = context;
-        this.#changed = changed3;
+        this.#changed = changed2;
         const { keys, store } = context.host.options;
-        if (keys === void 0) store?.holdSecret(OWN, () => this.#own);
+        if (keys === void 0) store?.holdSecret(KEYS_RECORD, () => this.#own);
       }
       /** The user's id. It is also known without a connection, once the device has had keys. */
       get user() {
         return this.#context.host.session()?.welcome.user ?? userIdBytes(this.notes.user ?? "");
       }
+      /** A text that changes when the user's devices change, so that each conversation needs a rekey. */
       get generation() {
         return `${this.#status?.generation}`;
       }
@@ -10369,7 +10372,7 @@ var init_device = __esm({
           name,
           isThis: id === this.#context.host.device(),
           isNew: this.notes.newDevices?.includes(`${id}`) ?? false,
-          session: this.#answer?.devices?.devices.find(({ device }) => device === id)?.session || void 0,
+          session: this.#latestRows?.devices?.devices.find(({ device }) => device === id)?.session || void 0,
           renewedAt: renewedMs
         }));
       }
@@ -10378,8 +10381,8 @@ var init_device = __esm({
        * cannot open the signed list.
        */
       get isFull() {
-        const listed = this.#answer?.devices?.devices ?? [];
-        return listed.filter(({ device }) => device !== this.#context.host.device()).length >= DEVICES_MOST;
+        const listed = this.#latestRows?.devices?.devices ?? [];
+        return listed.filter(({ device }) => device !== this.#context.host.device()).length >= DEVICES_MAX;
       }
       get about() {
         const { deviceName, client } = this.#context.host.options;
@@ -10390,15 +10393,17 @@ var init_device = __esm({
         };
       }
       async storedId() {
-        const { device } = await this.#context.vault.getJson(NOTES);
+        const { device } = await this.#context.vault.getJson(NOTES_RECORD);
         return device === void 0 ? void 0 : BigInt(device);
       }
       /** Reads the stored keys, once. It needs no connection. */
       load() {
-        this.#loading ??= this.#watched(() => this.#context.vault.alone(OWN, () => this.#load())).catch((error) => {
-          this.#loading = void 0;
-          throw error;
-        });
+        this.#loading ??= this.#recordingProblem(() => this.#context.vault.alone(KEYS_RECORD, () => this.#load())).catch(
+          (error) => {
+            this.#loading = void 0;
+            throw error;
+          }
+        );
         return this.#loading;
       }
       /** The keys, for a call that does not change them. Rejects with `no_keys` if this device has none. */
@@ -10412,10 +10417,10 @@ var init_device = __esm({
       async change(call) {
         const { vault } = this.#context;
         await this.load();
-        return vault.alone(OWN, async () => {
-          const stored = await vault.get(OWN);
+        return vault.alone(KEYS_RECORD, async () => {
+          const stored = await vault.get(KEYS_RECORD);
           const result2 = await call(stored ?? this.#own ?? await this.#create());
-          if (stored === void 0 || !sameBytes(stored, result2.own)) await vault.set(OWN, result2.own);
+          if (stored === void 0 || !sameBytes(stored, result2.own)) await vault.set(KEYS_RECORD, result2.own);
           this.#own = result2.own;
           return result2;
         });
@@ -10428,12 +10433,13 @@ var init_device = __esm({
         this.#changed(this.state);
         return value;
       }
+      /** Changes the stored `Notes` under their lock. */
       async note(change) {
         const { vault } = this.#context;
-        await vault.alone(NOTES, async () => {
-          const stored = await vault.getJson(NOTES);
+        await vault.alone(NOTES_RECORD, async () => {
+          const stored = await vault.getJson(NOTES_RECORD);
           const notes = { ...stored, ...change(stored) };
-          if (JSON.stringify(notes) !== JSON.stringify(stored)) await vault.setJson(NOTES, notes);
+          if (JSON.stringify(notes) !== JSON.stringify(stored)) await vault.setJson(NOTES_RECORD, notes);
           this.notes = notes;
         });
       }
@@ -10460,11 +10466,12 @@ var init_device = __esm({
         const session = needSession(this.#context);
         if (this.#refreshed?.session !== session) this.#refreshed = { session, done: this.refresh() };
         await this.#refreshed.done.catch((error) => {
-          this.doubt();
+          this.invalidate();
           throw error;
         });
       }
-      doubt() {
+      /** Makes the next `refreshOnce` ask the node, because the rows may have changed. */
+      invalidate() {
         this.#refreshed = void 0;
         this.#isWelcomeCurrent = false;
       }
@@ -10479,7 +10486,7 @@ var init_device = __esm({
             own,
             ...await make({ own, rows: rowsOf(current2), about: this.about })
           }));
-          await this.#take(await this.#send(made.write, current2, made.handover));
+          await this.#applyRows(await this.#writeRows(made.write, current2, made.handover));
           return made;
         });
       }
@@ -10502,7 +10509,7 @@ var init_device = __esm({
        * Fetches and records the current keys of a user. Returns whether the user has keys, and so can join an encrypted
        * conversation.
        */
-      async meet(user) {
+      async fetchKeysOf(user) {
         const [{ signed }] = await this.#context.timers.unlessSlow(userIdText(user), () => this.lists([user]));
         if (sameBytes(user, needSession(this.#context).welcome.user)) return this.state === "ready";
         const seen = await this.change((own) => this.#context.core.call("seeDevices", { own, user, signed })).catch(
@@ -10512,19 +10519,19 @@ var init_device = __esm({
       }
       async #load() {
         const { vault, core, log } = this.#context;
-        const [own, notes] = await Promise.all([vault.get(OWN), vault.getJson(NOTES)]);
+        const [own, notes] = await Promise.all([vault.get(KEYS_RECORD), vault.getJson(NOTES_RECORD)]);
         this.notes = notes;
         if (own === void 0) return;
         this.#status = await core.call("status", { own }).catch(ifRefused);
         if (this.#status === void 0) {
           log("the stored keys are damaged");
-          await vault.set(`${OWN}.damaged`, own);
-          await vault.set(OWN, void 0);
+          await vault.set(`${KEYS_RECORD}.damaged`, own);
+          await vault.set(KEYS_RECORD, void 0);
           return;
         }
         this.#own = own;
         const { standing } = this.#status;
-        if (standing === "ready" || standing === "ended") this.#show(standing);
+        if (standing === "ready" || standing === "ended") this.#setState(standing);
       }
       async #create() {
         const { core, host, vault } = this.#context;
@@ -10540,7 +10547,7 @@ var init_device = __esm({
        */
       #withRows(work) {
         return this.#context.vault.alone("rows", async () => {
-          for (let attempt2 = 0; attempt2 < WRITE_TRIES; attempt2++) {
+          for (let attempt = 0; attempt < WRITE_TRIES; attempt++) {
             try {
               return await work();
             } catch (error) {
@@ -10548,20 +10555,20 @@ var init_device = __esm({
             } finally {
               this.#isWelcomeCurrent = false;
             }
-            await backOff(attempt2);
+            await backOff(attempt);
           }
           throw FolkmootError.of(Code.Busy);
         });
       }
       #readRows(fromWelcome) {
-        return this.#watched(async () => {
+        return this.#recordingProblem(async () => {
           await this.#checkOwner();
           let answer = this.#isWelcomeCurrent ? fromWelcome : void 0;
           answer ??= await ask(this.#context, { case: "getOwnKeys", value: {} }, "ownKeys");
-          const repair = await this.#take(answer);
+          const repair = await this.#applyRows(answer);
           if (repair !== void 0) {
-            answer = await this.#send(repair, answer);
-            await this.#take(answer);
+            answer = await this.#writeRows(repair, answer);
+            await this.#applyRows(answer);
           }
           return this.#tieToSession(answer);
         });
@@ -10576,8 +10583,8 @@ var init_device = __esm({
         const { devices, ownKeys } = answer;
         const value = create2(SetDevicesSchema, { replaces: devices?.change, devices, ownKeys });
         const tied = await ask(this.#context, { case: "setDevices", value }, "ownKeys").catch(() => answer);
-        this.#answer = sameBytes(rowsOf(tied).signed, rowsOf(answer).signed) && sameBytes(tied.ownKeys, ownKeys) ? tied : answer;
-        return this.#answer;
+        this.#latestRows = sameBytes(rowsOf(tied).signed, rowsOf(answer).signed) && sameBytes(tied.ownKeys, ownKeys) ? tied : answer;
+        return this.#latestRows;
       }
       #checkOwner() {
         const owner = {
@@ -10589,7 +10596,7 @@ var init_device = __esm({
           throw encryptionError("wrong_store", "these keys belong to another user or device: use another place for each");
         });
       }
-      async #send(write, current2, handover) {
+      async #writeRows(write, current2, handover) {
         const { rows, identityKey, history, devices: ids } = write;
         const devices = {
           signed: rows.signed,
@@ -10601,20 +10608,17 @@ var init_device = __esm({
           }))
         };
         const value = create2(SetDevicesSchema, { replaces: current2.devices?.change, devices, ownKeys: rows.ownKeys });
-        for (let attempt2 = 1; ; attempt2++) {
-          try {
-            return await ask(this.#context, { case: "setDevices", value }, "ownKeys");
-          } catch (error) {
-            if (asError(error).code !== Code.Unavailable || attempt2 === WRITE_TRIES) throw error;
-          }
-          await backOff(attempt2);
-        }
+        const request = () => ask(this.#context, { case: "setDevices", value }, "ownKeys");
+        return withRetries(
+          request,
+          ({ code }, failures) => code === Code.Unavailable && failures < WRITE_TRIES ? backOffMs(failures) : void 0
+        );
       }
       /**
        * Updates this device's keys and state from the node's rows. Returns a write that repairs the rows if they lack
        * something.
        */
-      async #take(answer) {
+      async #applyRows(answer) {
         const { core, vault } = this.#context;
         const { own, value } = await this.change(async (own2) => {
           const refresh = (rows) => core.call("refresh", { own: own2, rows, about: this.about });
@@ -10639,15 +10643,15 @@ var init_device = __esm({
           return result2;
         });
         if (value.standing === "ready") await this.#takeHandover(own, answer);
-        this.#answer = answer;
+        this.#latestRows = answer;
         this.#status = await core.call("status", { own });
         const standing = value.standing === "noKeys" && rowsOf(answer).signed.length > 0 ? "locked" : value.standing;
         const hadKeys = this.#markKeys(standing);
         const whyLocked = this.notes.wasReady ? "ended" : hadKeys ? "forgotten" : "locked";
-        this.#show(standing === "noKeys" ? "none" : standing === "locked" ? whyLocked : standing);
+        this.#setState(standing === "noKeys" ? "none" : standing === "locked" ? whyLocked : standing);
         if (standing === "ended") {
           await vault.deleteConversations();
-          await vault.set(`${OWN}.damaged`, void 0);
+          await vault.set(`${KEYS_RECORD}.damaged`, void 0);
         }
         return value.write;
       }
@@ -10674,9 +10678,9 @@ var init_device = __esm({
           if (host.platform.values?.getItem(name) === "ready") return true;
         } catch {
         }
-        return this.#answer?.devices?.devices.some(({ device }) => device === host.device()) ?? false;
+        return this.#latestRows?.devices?.devices.some(({ device }) => device === host.device()) ?? false;
       }
-      #show(state) {
+      #setState(state) {
         const before = this.state;
         this.state = state;
         this.problem = void 0;
@@ -10684,7 +10688,7 @@ var init_device = __esm({
         if (state !== before) this.#context.log(`this device is ${state}`);
         this.#changed(before);
       }
-      async #watched(work) {
+      async #recordingProblem(work) {
         try {
           return await work();
         } catch (thrown) {
@@ -10701,7 +10705,7 @@ var init_device = __esm({
 });
 
 // src/encryption/entries.ts
-function boundOf(group, sender, device, of) {
+function boundHeaderOf(group, sender, device, of) {
   const { clientMsgId, kind, mentions, mentionsAll, files } = of;
   const seqs2 = { target: Number(of.target), thread: Number(of.thread), replyTo: Number(of.replyTo) };
   return { group, sender, device, clientMsgId, kind, mentions, mentionsAll, files, ...seqs2 };
@@ -10710,10 +10714,7 @@ async function fetchEntries(context, group, seqs2) {
   const all2 = { entries: [], changes: [] };
   const missing = new Set(seqs2);
   while (missing.size > 0) {
-    const value = create2(GetMessagesSchema, {
-      group: groupIdBytes(group),
-      seqs: [...missing].slice(0, MESSAGES_AT_ONCE)
-    });
+    const value = { group: groupIdBytes(group), seqs: [...missing].slice(0, MESSAGES_AT_ONCE) };
     const { entries, changes } = await ask(context, { case: "getMessages", value }, "messages");
     const found = entries.filter((entry) => missing.delete(headerOf(entry).seq));
     if (found.length === 0) for (const seq of value.seqs) missing.delete(seq);
@@ -10722,18 +10723,17 @@ async function fetchEntries(context, group, seqs2) {
   }
   return all2;
 }
-var WRITTEN, headerOf, changesKeys, isFromReader;
+var ENCRYPTED_KINDS, headerOf, changesKeys, isFromReader;
 var init_entries = __esm({
   "src/encryption/entries.ts"() {
     "use strict";
     init_esm();
-    init_client_pb();
     init_entry_pb();
     init_ids();
     init_limits();
     init_opened();
     init_host();
-    WRITTEN = /* @__PURE__ */ new Set([1 /* MESSAGE */, 2 /* ACTION */, 13 /* EDIT */]);
+    ENCRYPTED_KINDS = /* @__PURE__ */ new Set([1 /* MESSAGE */, 2 /* ACTION */, 13 /* EDIT */]);
     headerOf = (entry) => fromBinary(EntryHeaderSchema, entry.header);
     changesKeys = (entry) => !openings.has(entry) && [3 /* JOIN */, 4 /* LEAVE */, 10 /* BAN */, 20 /* REKEY */].includes(headerOf(entry).kind);
     isFromReader = ({ signer }) => signer !== void 0 && signer !== "non_reader";
@@ -10889,30 +10889,31 @@ async function readCopies(context, group, from, to) {
   }
   return copies;
 }
-var KEYS_OF_GROUP, GROUPS_IN_MEMORY, COPIES_PAGE, Keyring;
+var KEYS_PER_GROUP, GROUPS_IN_MEMORY, COPIES_PAGE, Keyring;
 var init_keyring = __esm({
   "src/encryption/keyring.ts"() {
     "use strict";
     init_esm();
     init_sha2();
     init_utils();
+    init_collections();
     init_keys_pb();
     init_ids();
     init_core();
     init_host();
     init_vault();
-    KEYS_OF_GROUP = 1e3;
+    KEYS_PER_GROUP = 1e3;
     GROUPS_IN_MEMORY = 200;
     COPIES_PAGE = 50;
     Keyring = class {
       #context;
       #device;
-      #sawSpentKey;
+      #sawExposedKey;
       /** The keys in hexadecimal, by group and key number. */
       #groups = /* @__PURE__ */ new Map();
-      /** `sawSpentKey` is called for a copy of a group key that an ended device could decrypt too. */
-      constructor(context, device, sawSpentKey) {
-        this.#sawSpentKey = sawSpentKey;
+      /** `sawExposedKey` is called for a copy of a group key that an ended device could decrypt too. */
+      constructor(context, device, sawExposedKey) {
+        this.#sawExposedKey = sawExposedKey;
         this.#context = context;
         this.#device = device;
       }
@@ -10966,7 +10967,7 @@ var init_keyring = __esm({
         let isNew = false;
         for (const [number, key] of keys) {
           if (typeof key === "string" || known.get(number) === hex(key)) continue;
-          remember2(known, number, hex(key), KEYS_OF_GROUP);
+          remember(known, number, hex(key), KEYS_PER_GROUP);
           isNew = true;
         }
         if (!isNew) return false;
@@ -10974,7 +10975,8 @@ var init_keyring = __esm({
         const name = nameOf(group, "keys");
         const store = async () => {
           const all2 = new Map([...await this.#stored(group), ...known]);
-          if (this.#device.state === "ready") await vault.setJson(name, Object.fromEntries([...all2].slice(-KEYS_OF_GROUP)));
+          if (this.#device.state === "ready")
+            await vault.setJson(name, Object.fromEntries([...all2].slice(-KEYS_PER_GROUP)));
         };
         vault.alone(name, store).catch(() => {
         });
@@ -10985,7 +10987,7 @@ var init_keyring = __esm({
       }
       #keysOf(group) {
         const keys = this.#groups.get(group) ?? this.#stored(group).catch(() => /* @__PURE__ */ new Map());
-        remember2(this.#groups, group, keys, GROUPS_IN_MEMORY);
+        remember(this.#groups, group, keys, GROUPS_IN_MEMORY);
         return keys;
       }
       async #stored(group) {
@@ -10997,7 +10999,7 @@ var init_keyring = __esm({
         const input = { group: groupIdBytes(group), number: Number(number), copy };
         const key = await core.call("openCopy", { ...input, own: await this.#device.own() }).catch(ifRefused);
         if (key === void 0) return "before_keys";
-        if (history < this.#device.history) this.#sawSpentKey(group);
+        if (history < this.#device.history) this.#sawExposedKey(group);
         return keyCheck(key) === check ? key : "bad_key";
       }
     };
@@ -11058,7 +11060,7 @@ var init_tree_update = __esm({
       #copy = NONE;
       #members = [];
       #lists = /* @__PURE__ */ new Map();
-      #followed = /* @__PURE__ */ new Set();
+      #appliedRanges = /* @__PURE__ */ new Set();
       #skipLog = false;
       #conflicts = 0;
       /** `foundOldKey` is called when the update sets `isKeyOld`. */
@@ -11081,10 +11083,10 @@ var init_tree_update = __esm({
           const wanted = [.../* @__PURE__ */ new Set([...letIn, ...chosen])];
           const removed = without.filter((user) => !wanted.includes(user));
           const members = this.#members.filter((user) => !removed.includes(userIdText(user)));
-          const { step } = await this.#next({ members, letIn: wanted.map(userIdBytes), restart: restarts });
+          const { step } = await this.#nextStep({ members, letIn: wanted.map(userIdBytes), restart: restarts });
           switch (step.kind) {
             case "needRekeys":
-              await this.#follow(step.value);
+              await this.#applyRekeys(step.value);
               break;
             case "needTree":
               await this.#chosen.outdate(this.#group, () => true);
@@ -11094,10 +11096,10 @@ var init_tree_update = __esm({
               for (const list of await this.#device.lists(step.value)) this.#lists.set(hex(list.user), list);
               break;
             case "send":
-              if (await this.#race(this.#send(step.value))) restarts = false;
+              if (await this.#race(this.#sendRekey(step.value))) restarts = false;
               break;
             case "waiting":
-              if (!this.#hasLeaves()) return this.#end({ access: "waiting" });
+              if (!this.#hasTreeLeaves()) return this.#end({ access: "waiting" });
               await this.#race(this.#giveUpLeaves());
               break;
             case "confirm":
@@ -11130,7 +11132,7 @@ var init_tree_update = __esm({
         const changes = this.#notes.changes.filter(
           ({ kind, user, behind }) => behind <= this.#home.seq || kind === "intruder" || holders.includes(user)
         );
-        return this.#note({ changes });
+        return this.#saveNotes({ changes });
       }
       /**
        * Sets `isKeyOld`, and reports that only once. A voice or video call reacts to the report with another update, so
@@ -11142,8 +11144,7 @@ var init_tree_update = __esm({
         this.#foundOldKey();
       }
       async #readHome(withTree = false) {
-        const value = create2(GetGroupKeysSchema, { group: this.#id, withTree });
-        const answer = await ask(this.#context, { case: "getGroupKeys", value }, "groupKeys");
+        const answer = await readGroupKeys(this.#context, this.#group, withTree);
         if (answer.value?.change !== this.#home.change) this.#lists.clear();
         this.#home = answer.value ?? create2(GroupKeysValueSchema);
         this.#tree = answer.tree;
@@ -11174,7 +11175,7 @@ var init_tree_update = __esm({
           throw protocolError("it names a third member of a direct chat");
         }
       }
-      async #next(wish) {
+      async #nextStep(wish) {
         const { number, check, holders, leaving, seq } = this.#home;
         const view = {
           ...wish,
@@ -11199,11 +11200,11 @@ var init_tree_update = __esm({
         for (const user of value.withoutKeys) this.withoutKeys.add(userIdText(user));
         return value;
       }
-      async #follow(after) {
+      async #applyRekeys(after) {
         const range = `${after} ${this.#home.number}`;
-        this.#skipLog = this.#followed.has(range);
+        this.#skipLog = this.#appliedRanges.has(range);
         if (this.#skipLog) return;
-        this.#followed.add(range);
+        this.#appliedRanges.add(range);
         const copies = await readCopies(this.#context, this.#group, after + 1, Number(this.#home.number));
         const { entries } = await fetchEntries(
           this.#context,
@@ -11227,7 +11228,7 @@ var init_tree_update = __esm({
         }
         await this.#store(conversation, void 0);
       }
-      async #send({ info, tree, copies, ...rekey }) {
+      async #sendRekey({ info, tree, copies, ...rekey }) {
         const body = { ...rekey, number: BigInt(rekey.number), previousCheck: this.#home.check };
         const clientMsgId = newClientMsgId(needSession(this.#context).stamp);
         const value = create2(RekeySchema, {
@@ -11245,7 +11246,7 @@ var init_tree_update = __esm({
           this.#group
         );
       }
-      #hasLeaves() {
+      #hasTreeLeaves() {
         const me = needSession(this.#context).welcome.user;
         return this.#home.holders.some(({ user }) => sameBytes(user, me)) && !this.#home.leaving.some((user) => sameBytes(user, me));
       }
@@ -11285,7 +11286,7 @@ var init_tree_update = __esm({
       /** Adds these users to the known readers in the notes, which outlast the MLS state. */
       async #noteReaders(knownReaders) {
         const all2 = /* @__PURE__ */ new Set([...this.#notes.knownReaders, ...knownReaders.map(hex)]);
-        await this.#note({ knownReaders: [...all2].slice(-KNOWN_READERS_MAX) });
+        await this.#saveNotes({ knownReaders: [...all2].slice(-KNOWN_READERS_MAX) });
       }
       /**
        * Records as `joined` the readers of the first tree who are not in the notes. A device that has lost its MLS state
@@ -11311,9 +11312,9 @@ var init_tree_update = __esm({
         const all2 = new Map([...this.#notes.changes, ...added].map((change) => [JSON.stringify(change), change]));
         for (const [name, { kind }] of all2)
           if (all2.size > CHANGES_MAX && (kind === "newDevice" || kind === "left")) all2.delete(name);
-        await this.#note({ changes: [...all2.values()].slice(-CHANGES_MAX) });
+        await this.#saveNotes({ changes: [...all2.values()].slice(-CHANGES_MAX) });
       }
-      async #note(change) {
+      async #saveNotes(change) {
         const notes = { ...this.#notes, ...change };
         if (JSON.stringify(notes) !== JSON.stringify(this.#notes))
           await this.#context.vault.setJson(nameOf(this.#group, "notes"), notes);
@@ -11321,7 +11322,7 @@ var init_tree_update = __esm({
       }
       async #end(result2) {
         const readers = await this.#readersOf(this.#conversation);
-        await this.#note({
+        await this.#saveNotes({
           number: Number(this.#home.number),
           unconfirmed: [],
           waiting: this.#home.waiting.map(userIdText),
@@ -11339,14 +11340,14 @@ function checkAccess({ access }) {
   if (access === "no_keys") throw noKeys();
   if (access !== "ready") throw encryptionError(access, OBSTACLES[access], true);
 }
-var LOOK_AFTER_MS, REKEY_WITHIN_MS, LOOK_AT_CLOSED_MS, GROUPS_IN_MEMORY2, CHOSEN_CURRENT_MS, OBSTACLES, isUnreachable, Trees, withoutKeys;
+var CHECK_DELAY_MS, REKEY_WITHIN_MS, CLOSED_CHECK_DELAY_MS, GROUPS_IN_MEMORY2, CHOSEN_CURRENT_MS, OBSTACLES, isUnreachable, Trees, withoutKeys;
 var init_trees = __esm({
   "src/encryption/trees.ts"() {
     "use strict";
     init_esm();
+    init_collections();
     init_errors();
     init_client_pb();
-    init_keys_pb();
     init_ids();
     init_device();
     init_entries();
@@ -11354,9 +11355,9 @@ var init_trees = __esm({
     init_timers();
     init_tree_update();
     init_vault();
-    LOOK_AFTER_MS = 200;
+    CHECK_DELAY_MS = 200;
     REKEY_WITHIN_MS = 5e3;
-    LOOK_AT_CLOSED_MS = 1e3;
+    CLOSED_CHECK_DELAY_MS = 1e3;
     GROUPS_IN_MEMORY2 = 2e3;
     CHOSEN_CURRENT_MS = 1e4;
     OBSTACLES = {
@@ -11373,8 +11374,8 @@ var init_trees = __esm({
       #hooks;
       /** The groups whose changes a session pushes. */
       #active = /* @__PURE__ */ new Map();
-      #removed = /* @__PURE__ */ new Map();
-      #lastLeaves = /* @__PURE__ */ new Map();
+      #removedMembers = /* @__PURE__ */ new Map();
+      #lastLeaveSeqs = /* @__PURE__ */ new Map();
       /** The groups whose key must not be used for writing until an update has succeeded. */
       #oldKeys = /* @__PURE__ */ new Set();
       /** For each group that is not open, the number of its entries other than messages, as of the last bump. */
@@ -11386,7 +11387,7 @@ var init_trees = __esm({
         this.#hooks = hooks;
       }
       activated(group, isResumed) {
-        if (!isResumed) this.#lastLeaves.delete(group);
+        if (!isResumed) this.#lastLeaveSeqs.delete(group);
         this.#active.set(group, { session: this.#context.host.session(), isCurrent: false });
         this.changed(group);
       }
@@ -11394,8 +11395,8 @@ var init_trees = __esm({
         this.#active.delete(group);
       }
       sawLeave(group, seq) {
-        if (seq <= (this.#lastLeaves.get(group) ?? 0)) return;
-        this.#lastLeaves.set(group, seq);
+        if (seq <= (this.#lastLeaveSeqs.get(group) ?? 0)) return;
+        this.#lastLeaveSeqs.set(group, seq);
         readNotes(this.#context, group).then(
           ({ lastLeave }) => seq > lastLeave && this.#hooks.left(group, seq),
           () => this.#hooks.left(group, seq)
@@ -11409,12 +11410,11 @@ var init_trees = __esm({
         active2.isCurrent = false;
         const { timers: timers2, host } = this.#context;
         const update = async () => this.#active.has(group) && this.update(group);
-        timers2.run(`look at ${group}`, LOOK_AFTER_MS, async () => {
+        timers2.run(`look at ${group}`, CHECK_DELAY_MS, async () => {
           if (!this.#active.has(group)) return;
-          const value = create2(GetGroupKeysSchema, { group: groupIdBytes(group) });
-          const home = await ask(this.#context, { case: "getGroupKeys", value }, "groupKeys");
-          const pause3 = home.value?.leaving.length ? (host.options.random ?? Math.random)() * REKEY_WITHIN_MS : 0;
-          timers2.run(`update ${group}`, pause3, update);
+          const home = await readGroupKeys(this.#context, group);
+          const pause2 = home.value?.leaving.length ? (host.options.random ?? Math.random)() * REKEY_WITHIN_MS : 0;
+          timers2.run(`update ${group}`, pause2, update);
         });
       }
       /**
@@ -11423,12 +11423,11 @@ var init_trees = __esm({
        */
       bumped(group, { seq, count }) {
         if (isDirect(group) || this.#events.get(group) === seq - count) return;
-        remember2(this.#events, group, seq - count, GROUPS_IN_MEMORY2);
-        this.#context.timers.run(`see who waits in ${group}`, LOOK_AT_CLOSED_MS, async () => {
+        remember(this.#events, group, seq - count, GROUPS_IN_MEMORY2);
+        this.#context.timers.run(`see who waits in ${group}`, CLOSED_CHECK_DELAY_MS, async () => {
           const status = await this.lastStatus(group);
           if (status.access !== "ready" || this.#active.has(group)) return;
-          const value = create2(GetGroupKeysSchema, { group: groupIdBytes(group) });
-          const home = await ask(this.#context, { case: "getGroupKeys", value }, "groupKeys");
+          const home = await readGroupKeys(this.#context, group);
           const waiting = home.value?.waiting.map(userIdText) ?? [];
           if (waiting.join() === status.waiting.join()) this.#hooks.checked(await this.lastStatus(group));
           else await this.update(group);
@@ -11436,11 +11435,11 @@ var init_trees = __esm({
       }
       /** Schedules an update of the group's keys, even if the group is not open. */
       updateSoon(group) {
-        this.#context.timers.run(`renew ${group}`, LOOK_AFTER_MS, () => this.update(group));
+        this.#context.timers.run(`renew ${group}`, CHECK_DELAY_MS, () => this.update(group));
       }
       /** Records that this device has removed a member, so that the next key excludes them, whatever the node says. */
       removed(group, user) {
-        this.#removed.set(group, [...this.#removed.get(group) ?? [], user]);
+        this.#removedMembers.set(group, [...this.#removedMembers.get(group) ?? [], user]);
         this.refused(group);
         this.updateSoon(group);
       }
@@ -11496,7 +11495,7 @@ var init_trees = __esm({
       async checkedKey(group) {
         const { core, vault } = this.#context;
         const empty = create2(SendSchema, { clientMsgId: new Uint8Array(PLACED_LEN) });
-        const header = boundOf(groupIdBytes(group), this.#device.user, 0n, empty);
+        const header = boundHeaderOf(groupIdBytes(group), this.#device.user, 0n, empty);
         const { check } = await this.#seal(group, header, new Uint8Array(), 0);
         const conversation = await vault.get(nameOf(group, "state")) ?? new Uint8Array();
         const { key } = await core.call("describe", { conversation });
@@ -11510,7 +11509,7 @@ var init_trees = __esm({
       async #beforeWriting(group) {
         const { access, lastLeave, waiting } = await readNotes(this.#context, group);
         const choices = await this.#chosen.of(group);
-        const isUnfit = () => access !== "ready" || choices.some(({ isDue: isDue2 }) => isDue2) || this.#oldKeys.has(group) || (this.#lastLeaves.get(group) ?? 0) > lastLeave;
+        const isUnfit = () => access !== "ready" || choices.some(({ isDue: isDue2 }) => isDue2) || this.#oldKeys.has(group) || (this.#lastLeaveSeqs.get(group) ?? 0) > lastLeave;
         const active2 = this.#active.get(group);
         const mayHaveKeys = choices.some(({ user }) => waiting.includes(user)) && performance.now() > (active2?.updatedAt ?? -Infinity) + CHOSEN_CURRENT_MS;
         if (active2?.isCurrent && active2.session?.alive && !isUnfit() && !mayHaveKeys) return;
@@ -11536,7 +11535,7 @@ var init_trees = __esm({
         }
         const status = await this.#statusOf(group, notes);
         this.#hooks.checked(status);
-        this.#askAgain(status);
+        this.#schedulePoll(status);
         this.#askAboutChosen(status, choices);
         for (const user of wish.letIn ?? []) {
           checkAccess(status);
@@ -11546,19 +11545,19 @@ var init_trees = __esm({
         }
         return status;
       }
-      #askAgain({ group, access }) {
+      #schedulePoll({ group, access }) {
         const active2 = this.#active.get(group);
         if (active2 === void 0) return;
         active2.waitsSince = access === "ready" || access === "no_keys" ? void 0 : active2.waitsSince ?? performance.now();
-        this.#context.timers.run(`ask about ${group}`, askAgainAfter(active2.waitsSince), async () => this.changed(group));
+        this.#context.timers.run(`ask about ${group}`, pollInterval(active2.waitsSince), async () => this.changed(group));
       }
       /** Schedules another update, at growing intervals, while a chosen person has no keys or has not been added yet. */
       #askAboutChosen({ group, access, waiting }, choices) {
         const open = choices.filter(({ user, nick }) => nick !== void 0 || waiting.includes(user));
         if (open.length === 0 || access !== "ready") return;
         const waitedMs = Date.now() - Math.max(...open.map(({ at }) => at));
-        const pause3 = askAgainAfter(performance.now() - waitedMs);
-        this.#context.timers.run(`ask about the chosen of ${group}`, pause3, () => this.update(group));
+        const pause2 = pollInterval(performance.now() - waitedMs);
+        this.#context.timers.run(`ask about the chosen of ${group}`, pause2, () => this.update(group));
       }
       async #run(group, update, wish, choices) {
         const active2 = this.#active.get(group) ?? { session: void 0, isCurrent: false };
@@ -11566,10 +11565,13 @@ var init_trees = __esm({
         active2.updatedAt = performance.now();
         update.isKeyOld = this.#oldKeys.delete(group);
         try {
-          const removed = this.#removed.get(group);
+          const removed = this.#removedMembers.get(group);
           const added = choices.filter(({ nick }) => nick === void 0);
-          const notes = await update.run({ ...wish, choices: added, without: removed }, this.#lastLeaves.get(group) ?? 0);
-          if (notes.access === "ready" && this.#removed.get(group) === removed) this.#removed.delete(group);
+          const notes = await update.run(
+            { ...wish, choices: added, without: removed },
+            this.#lastLeaveSeqs.get(group) ?? 0
+          );
+          if (notes.access === "ready" && this.#removedMembers.get(group) === removed) this.#removedMembers.delete(group);
           return notes;
         } catch (error) {
           active2.isCurrent = false;
@@ -11612,22 +11614,20 @@ async function updateOrRefuse(trees, group) {
     throw encryptionError(name, message, false);
   }
 }
-var LOOK_MS, REKEY_MS_EACH, WORKER_MS, KeyWatch, CallKeys;
+var KEY_POLL_MS, REKEY_MS_EACH, WORKER_START_MS, KeyWatch, CallKeys;
 var init_call_keys = __esm({
   "src/encryption/call_keys.ts"() {
     "use strict";
-    init_esm();
     init_hkdf();
     init_sha2();
     init_utils();
     init_errors();
-    init_keys_pb();
     init_ids();
     init_host();
     init_trees();
-    LOOK_MS = 5e3;
+    KEY_POLL_MS = 5e3;
     REKEY_MS_EACH = 20;
-    WORKER_MS = 2e4;
+    WORKER_START_MS = 2e4;
     KeyWatch = class _KeyWatch {
       static #lastId = 0;
       group;
@@ -11647,7 +11647,7 @@ var init_call_keys = __esm({
       /** The number of the oldest key that may be used for sending, as the home said last. */
       #oldest = 0;
       /** Whether a fetch of the key is under way, and whether the key must be checked `again` after it. */
-      #taking;
+      #fetching;
       /**
        * Whether the key must be verified again, because of a change that the home does not show, such as in the trust in a
        * contact.
@@ -11659,23 +11659,22 @@ var init_call_keys = __esm({
         this.group = group;
         this.#seq = seq;
         this.#hooks = hooks;
-        this.#run("take", 0, () => this.#take());
-        this.look(LOOK_MS);
+        this.#schedule("take", 0, () => this.#fetchKey());
+        this.poll(KEY_POLL_MS);
       }
       /** Asks the home whether there is a newer key. */
-      look(afterMs = 0) {
-        this.#run("check", afterMs, async () => {
-          this.look(LOOK_MS);
-          const value = create2(GetGroupKeysSchema, { group: groupIdBytes(this.group) });
-          const { value: home } = await ask(this.#context, { case: "getGroupKeys", value }, "groupKeys");
+      poll(afterMs = 0) {
+        this.#schedule("check", afterMs, async () => {
+          this.poll(KEY_POLL_MS);
+          const { value: home } = await readGroupKeys(this.#context, this.group);
           if (home === void 0) return;
           const isLeaving = home.leaving.length > 0;
           this.#oldest = Number(home.oldest);
-          if (isLeaving) this.#refuse();
+          if (isLeaving) this.#markKeyUnfit();
           else if (this.#oldest > (this.#key?.number ?? 0)) this.#stopSending();
           if (this.#sends && !this.#isDoubted && home.check === this.#key?.check) return;
           const most = isLeaving ? REKEY_MS_EACH * home.holders.length : 0;
-          this.#run("take", (this.#context.host.options.random ?? Math.random)() * most, () => this.#take());
+          this.#schedule("take", (this.#context.host.options.random ?? Math.random)() * most, () => this.#fetchKey());
         });
       }
       /**
@@ -11684,8 +11683,8 @@ var init_call_keys = __esm({
        */
       changed(isUnfit) {
         this.#isDoubted = true;
-        if (isUnfit) this.#refuse();
-        this.look();
+        if (isUnfit) this.#markKeyUnfit();
+        this.poll();
       }
       /**
        * Handles a member who left with the entry `seq`. Ignores a leave from before the call, because the call's first key
@@ -11697,25 +11696,25 @@ var init_call_keys = __esm({
       stop() {
         this.isStopped = true;
       }
-      #refuse() {
+      #markKeyUnfit() {
         this.#refusals++;
         this.#stopSending();
       }
       #stopSending() {
         this.#sends = false;
-        this.#tell();
+        this.#publishKey();
       }
       /**
        * Fetches the key, unless a fetch is under way. Fetches share the conversation's lock, so on a slow device each
        * further one would delay the first.
        */
-      async #take() {
-        if (this.#taking !== void 0) {
-          this.#taking.again = true;
+      async #fetchKey() {
+        if (this.#fetching !== void 0) {
+          this.#fetching.again = true;
           return;
         }
         const [taking, refusals] = [{ again: false }, this.#refusals];
-        this.#taking = taking;
+        this.#fetching = taking;
         this.#isDoubted = false;
         try {
           await updateOrRefuse(this.#trees, this.group);
@@ -11724,25 +11723,25 @@ var init_call_keys = __esm({
           this.#isDoubted = true;
           throw error;
         } finally {
-          this.#taking = void 0;
+          this.#fetching = void 0;
         }
         this.#sends = refusals === this.#refusals && this.#key.number >= this.#oldest;
-        this.#tell();
-        if (taking.again) this.look();
+        this.#publishKey();
+        if (taking.again) this.poll();
       }
-      #tell() {
+      #publishKey() {
         if (this.#key === void 0 || this.isStopped) return;
         const { number, key } = this.#key;
         this.#hooks.key({ number, baseKey: baseKeyOf(key, this.group, this.#seq), sends: this.#sends });
       }
-      #run(what, ms, work) {
+      #schedule(what, ms, work) {
         this.#context.timers.run(`${what} the key of call ${this.#id}`, ms, async () => {
           try {
             if (!this.isStopped) await work();
           } catch (thrown) {
             const error = asError(thrown);
             if (canSucceedLater(error)) throw error;
-            this.#refuse();
+            this.#markKeyUnfit();
             if (!this.isStopped) this.#hooks.failed(error);
           }
         });
@@ -11767,7 +11766,7 @@ var init_call_keys = __esm({
           if (worker === void 0) return resolve(false);
           worker.onmessage = () => resolve(true);
           worker.onerror = () => resolve(false);
-          setTimeout(resolve, WORKER_MS, false);
+          setTimeout(resolve, WORKER_START_MS, false);
         });
         if (worker !== void 0 && hasStarted) return worker;
         worker?.terminate();
@@ -11807,11 +11806,11 @@ var GROUPS_IN_MEMORY3, PATIENCE_MS, Readers;
 var init_readers = __esm({
   "src/encryption/readers.ts"() {
     "use strict";
+    init_collections();
     init_errors();
     init_ids();
     init_core();
     init_handover();
-    init_host();
     init_tree_update();
     GROUPS_IN_MEMORY3 = 200;
     PATIENCE_MS = 2e3;
@@ -11847,7 +11846,7 @@ var init_readers = __esm({
         const { knownReaders, number } = await readNotes(this.#context, group);
         const users = /* @__PURE__ */ new Set([...knownReaders, ...await handedReaders(this.#context, group)]);
         const checkedTo = Math.max(number, askedTo, this.#groups.get(group)?.checkedTo ?? -1);
-        remember2(this.#groups, group, { users, checkedTo }, GROUPS_IN_MEMORY3);
+        remember(this.#groups, group, { users, checkedTo }, GROUPS_IN_MEMORY3);
       }
       /**
        * Updates the key tree, or joins the update that is under way. Rejects after `PATIENCE_MS`, and from then on at once
@@ -11871,9 +11870,8 @@ var init_readers = __esm({
 });
 
 // src/encryption/api.ts
-function encrypted(group) {
-  if (!isEncrypted(groupIdBytes(group)))
-    throw new FolkmootError(Code.Invalid, "invalid", "this conversation is not encrypted", false);
+function requireEncrypted(group) {
+  if (!isEncrypted(groupIdBytes(group))) throw refusalError(Code.Invalid, "this conversation is not encrypted");
   return group;
 }
 var Api;
@@ -12037,7 +12035,7 @@ var init_api = __esm({
       }
       async hasKeys(user) {
         await this.#device.refreshOnce();
-        return this.#device.meet(userIdBytes(user));
+        return this.#device.fetchKeysOf(userIdBytes(user));
       }
       async safetyNumber(user) {
         if (this.#context.host.session() !== void 0) await this.hasKeys(user);
@@ -12054,13 +12052,13 @@ var init_api = __esm({
         this.#sweep.runInBackground();
       }
       async status(group) {
-        return this.#context.host.session() === void 0 ? this.lastStatus(group) : this.#trees.update(encrypted(group));
+        return this.#context.host.session() === void 0 ? this.lastStatus(group) : this.#trees.update(requireEncrypted(group));
       }
       async lastStatus(group) {
-        return this.#trees.lastStatus(encrypted(group));
+        return this.#trees.lastStatus(requireEncrypted(group));
       }
       async add(group, people) {
-        encrypted(group);
+        requireEncrypted(group);
         if (this.state !== "ready") throw noKeys();
         try {
           const results = await this.#chosen.add(group, people);
@@ -12073,21 +12071,21 @@ var init_api = __esm({
       }
       async letIn(group, users) {
         const people = users.map((user) => ({ user }));
-        await this.#chosen.note(group, await this.#chosen.withJoins(encrypted(group), people));
+        await this.#chosen.note(group, await this.#chosen.withJoins(requireEncrypted(group), people));
         const { readers } = await this.#trees.update(group, { letIn: users });
         const outsiders = users.filter((user) => !readers.includes(user));
         if (outsiders.length === 0) return;
         await this.#chosen.forget(group, outsiders);
-        throw new FolkmootError(Code.NotFound, "not_found", `${outsiders[0]} is no member`, false);
+        throw refusalError(Code.NotFound, `${outsiders[0]} is no member`);
       }
       async restart(group) {
-        checkAccess(await this.#trees.update(encrypted(group), { restart: true }));
+        checkAccess(await this.#trees.update(requireEncrypted(group), { restart: true }));
       }
       async openNotification(group, { header, body, copy }) {
         try {
-          if (copy) await this.#keyring.take(encrypted(group), fromBinary(OwnKeyCopySchema, base64Decode(copy)));
+          if (copy) await this.#keyring.take(requireEncrypted(group), fromBinary(OwnKeyCopySchema, base64Decode(copy)));
           const sealed = create2(SealedEntrySchema, { header: base64Decode(header), body: base64Decode(body) });
-          await this.#opener.open(encrypted(group), [sealed]);
+          await this.#opener.open(requireEncrypted(group), [sealed]);
           const entry = readEntry(sealed);
           return isFromReader(entry) ? messageOf(entry) : void 0;
         } catch {
@@ -12099,20 +12097,20 @@ var init_api = __esm({
 });
 
 // src/encryption/chosen.ts
-var NAME2, CHOICES_MAX, KEPT_MS, ADDED_AT_ONCE, RETRY_MAX_MS, FRESH_MS, isAmong, isFresh, joinOf, Chosen;
+var CHOICES_RECORD, CHOICES_MAX, KEPT_MS, ADDED_AT_ONCE, RETRY_MAX_MS, FRESH_MS, isAmong, isFresh, joinOf, Chosen;
 var init_chosen = __esm({
   "src/encryption/chosen.ts"() {
     "use strict";
     init_esm();
     init_utils();
+    init_act();
     init_errors();
     init_client_pb();
     init_entry_pb();
     init_invites_pb();
-    init_keys_pb();
     init_ids();
     init_host();
-    NAME2 = "group.chosen";
+    CHOICES_RECORD = "group.chosen";
     CHOICES_MAX = 2e3;
     KEPT_MS = 7 * 864e5;
     ADDED_AT_ONCE = 16;
@@ -12127,7 +12125,7 @@ var init_chosen = __esm({
         this.#context = context;
       }
       async all() {
-        const { choices = [] } = await this.#context.vault.getJson(NAME2);
+        const { choices = [] } = await this.#context.vault.getJson(CHOICES_RECORD);
         return choices.filter(({ at }) => Math.abs(Date.now() - at) < KEPT_MS);
       }
       async of(group) {
@@ -12138,8 +12136,7 @@ var init_chosen = __esm({
        * nobody gets a `join`, which lets fewer people in.
        */
       async withJoins(group, people) {
-        const value = create2(GetGroupKeysSchema, { group: groupIdBytes(group) });
-        const home = await ask(this.#context, { case: "getGroupKeys", value }, "groupKeys").catch(() => void 0);
+        const home = await readGroupKeys(this.#context, group).catch(() => void 0);
         return people.map(({ user, nick }) => {
           const join = joinOf(home?.value, user);
           return { user, nick, join: join && Number(join.change) };
@@ -12236,7 +12233,7 @@ var init_chosen = __esm({
             return error2;
           }
         );
-        const body = toBinary(JoinBodySchema, create2(JoinBodySchema, { nick }));
+        const body = encodeBody(JoinBodySchema, { nick });
         const join = create2(SendSchema, { group, clientMsgId: hexToBytes(clientMsgId), kind: 3 /* JOIN */, subject, body });
         const refusal = await refusalOf(ask(this.#context, { case: "send", value: join }, "sent"));
         if (refusal?.code !== Code.Forbidden) return { user, isInvited: false, error: refusal };
@@ -12246,10 +12243,10 @@ var init_chosen = __esm({
       }
       #change(change) {
         const { vault } = this.#context;
-        return vault.alone(NAME2, async () => {
+        return vault.alone(CHOICES_RECORD, async () => {
           const before = await this.all();
           const choices = change(before).slice(-CHOICES_MAX);
-          if (JSON.stringify(choices) !== JSON.stringify(before)) await vault.setJson(NAME2, { choices });
+          if (JSON.stringify(choices) !== JSON.stringify(before)) await vault.setJson(CHOICES_RECORD, { choices });
         });
       }
     };
@@ -12263,7 +12260,7 @@ function isEmoji(text) {
   return Intl.Segmenter === void 0 || [...new Intl.Segmenter().segment(text)].length === 1;
 }
 function sealEmoji(core, { key, message }, text) {
-  if (!isEmoji(text)) throw new FolkmootError(Code.Invalid, "invalid", "emoji: must be one emoji or letter", false);
+  if (!isEmoji(text)) throw refusalError(Code.Invalid, "emoji: must be one emoji or letter");
   return core.call("sealReaction", { key, message, text });
 }
 async function openEmoji(core, known, text) {
@@ -12443,7 +12440,7 @@ function split(all2) {
     parts.push(new Uint8Array(all2, at + 4, view.getUint32(at)));
   return parts;
 }
-function encode3(results) {
+function encode2(results) {
   const numbers = results.map((one) => one && [one.content.length, one.keepMs]);
   const bytes2 = results.map((one) => Uint8Array.from(one ? [...one.key, ...one.proof] : []));
   return joined([new TextEncoder().encode(JSON.stringify(numbers)), ...bytes2]);
@@ -12455,17 +12452,18 @@ function decode2(record) {
     const [length, keepMs = 0] = numbers[at] ?? [];
     if (length === void 0) return void 0;
     const content = part.subarray(part.length - length);
-    return { key: part.slice(0, KEY), proof: part.subarray(KEY), content, keepMs };
+    return { key: part.slice(0, KEY_BYTES), proof: part.subarray(KEY_BYTES), content, keepMs };
   });
 }
-var IV, KEY, RECORD_MAX, LABEL, CheckedPage;
+var IV_BYTES, KEY_BYTES, RECORD_MAX, LABEL, CheckedPage;
 var init_checked_page = __esm({
   "src/encryption/checked_page.ts"() {
     "use strict";
+    init_utils();
     init_ids();
     init_vault();
-    IV = 12;
-    KEY = 32;
+    IV_BYTES = 12;
+    KEY_BYTES = 32;
     RECORD_MAX = 262144;
     LABEL = "folkmoot v1 checked page";
     CheckedPage = class {
@@ -12484,19 +12482,18 @@ var init_checked_page = __esm({
         try {
           const [key, record] = await Promise.all([this.#key, this.#vault.get(this.#name)]);
           if (record === void 0) return [];
-          return decode2(await crypto.subtle.decrypt({ name: "AES-GCM", iv: record.slice(0, IV) }, key, record.slice(IV)));
+          return decode2(
+            await crypto.subtle.decrypt({ name: "AES-GCM", iv: record.slice(0, IV_BYTES) }, key, record.slice(IV_BYTES))
+          );
         } catch {
           return [];
         }
       }
       async write(results) {
         if (results.reduce((sum, one) => sum + (one?.proof.length ?? 0), 0) > RECORD_MAX) return;
-        const iv = randomBytes(IV);
-        const sealed = await crypto.subtle.encrypt({ name: "AES-GCM", iv }, await this.#key, encode3(results));
-        const record = new Uint8Array(IV + sealed.byteLength);
-        record.set(iv);
-        record.set(new Uint8Array(sealed), IV);
-        await this.#vault.set(this.#name, record);
+        const iv = randomBytes(IV_BYTES);
+        const sealed = await crypto.subtle.encrypt({ name: "AES-GCM", iv }, await this.#key, encode2(results));
+        await this.#vault.set(this.#name, concatBytes(iv, new Uint8Array(sealed)));
       }
     };
   }
@@ -12513,11 +12510,12 @@ function sealedOf({ body }, { key, sender, clientMsgId, mentions, target, thread
     return void 0;
   }
 }
-var MESSAGES_IN_MEMORY, SAMPLES, SAMPLED_GROUPS, RETRY_MS, COUNTED, isDoubted, Opener;
+var MESSAGES_IN_MEMORY, SAMPLES, SAMPLED_GROUPS, RETRY_MS, REPORTED_REASONS, isDoubted, Opener;
 var init_opener = __esm({
   "src/encryption/opener.ts"() {
     "use strict";
     init_esm();
+    init_collections();
     init_errors();
     init_keys_pb();
     init_ids();
@@ -12531,7 +12529,7 @@ var init_opener = __esm({
     SAMPLES = 50;
     SAMPLED_GROUPS = 2e3;
     RETRY_MS = 1e3;
-    COUNTED = [
+    REPORTED_REASONS = [
       ["bad_key", 1 /* NO_KEY */],
       ["damaged", 2 /* DAMAGED */],
       ["forged", 3 /* SIGNATURE */]
@@ -12545,10 +12543,10 @@ var init_opener = __esm({
       #sawLeaves;
       /** The decrypted messages, by group and seq. */
       #known = /* @__PURE__ */ new Map();
-      #counted = /* @__PURE__ */ new Map();
+      #reported = /* @__PURE__ */ new Map();
       /** The senders whose lists of devices were fetched since the client started. */
-      #met = /* @__PURE__ */ new Map();
-      #samples = /* @__PURE__ */ new Map();
+      #fetchedSenders = /* @__PURE__ */ new Map();
+      #retrySamples = /* @__PURE__ */ new Map();
       constructor(context, device, keyring, readers, sawLeaves) {
         this.#context = context;
         this.#device = device;
@@ -12558,7 +12556,7 @@ var init_opener = __esm({
       }
       /** Decrypts entries. Afterwards `readEntry` returns the text of each, or the reason why it is unreadable. */
       async open(group, entries) {
-        this.#retryClosed(group, await this.#open(group, entries));
+        this.#retryUnreadable(group, await this.#open(group, entries));
       }
       /**
        * Like `open`, but for the newest page of the store. It caches the results, so that the page is verified only once.
@@ -12569,7 +12567,7 @@ var init_opener = __esm({
         const page = new CheckedPage(this.#context.vault, own, group, entries);
         const before = await page.read();
         const items = await this.#open(group, entries, before);
-        this.#retryClosed(group, items);
+        this.#retryUnreadable(group, items);
         const checked = new Map(
           items.map(({ entry, key, opened: opened2 }) => [
             entry,
@@ -12600,9 +12598,9 @@ var init_opener = __esm({
         const reasons = (entries) => entries.map((entry) => openings.get(entry)).map((one) => one?.unreadable?.reason ?? one?.signer);
         timers2.run(`open ${group}`, ms, async () => {
           if (host.session() === void 0) return;
-          const entries = [...this.#samples.get(group)?.values() ?? []];
+          const entries = [...this.#retrySamples.get(group)?.values() ?? []];
           const before = reasons(entries);
-          this.#samples.delete(group);
+          this.#retrySamples.delete(group);
           await this.#open(group, entries);
           const after = reasons(entries);
           if (after.some((reason, at) => reason !== before[at] && reason !== "key_pending")) host.gotKeys(group, true);
@@ -12615,18 +12613,18 @@ var init_opener = __esm({
         return entry.bodyHash.length === 0 && !sameBytes(this.#known.get(`${group} ${seq}`)?.message ?? clientMsgId, clientMsgId);
       }
       waitsForKey(group) {
-        return [...this.#samples.get(group)?.values() ?? []].some(
+        return [...this.#retrySamples.get(group)?.values() ?? []].some(
           (entry) => openings.get(entry)?.unreadable?.next === "wait"
         );
       }
       retryAll() {
-        for (const group of this.#samples.keys()) this.retry(group);
+        for (const group of this.#retrySamples.keys()) this.retry(group);
       }
       /** Forgets the messages of one group, or of all. */
       forget(group = "") {
         for (const name of this.#known.keys()) if (name.startsWith(group)) this.#known.delete(name);
       }
-      #retryClosed(group, items) {
+      #retryUnreadable(group, items) {
         const canOpen = ({ reason }) => reason === "key_pending" || reason === "no_keys" && this.#device.state === "ready";
         if (items.some((item) => !item.opened && canOpen(item))) this.retry(group, RETRY_MS);
       }
@@ -12642,7 +12640,7 @@ var init_opener = __esm({
             continue;
           }
           if (header.kind === 4 /* LEAVE */ || header.kind === 10 /* BAN */) leaves.push(header);
-          if (entry.bodyHash.length > 0 || !(WRITTEN.has(header.kind) || header.kind === 6 /* NOTICE */)) continue;
+          if (entry.bodyHash.length > 0 || !(ENCRYPTED_KINDS.has(header.kind) || header.kind === 6 /* NOTICE */)) continue;
           if (header.kind === 6 /* NOTICE */ || header.cipher !== 1 /* MLS */) {
             openings.set(entry, { isHidden: true });
             continue;
@@ -12653,25 +12651,25 @@ var init_opener = __esm({
         if (leaves.length > 0) await this.#sawLeaves(group, leaves);
         const wellFormed = items.filter(({ sealed }) => sealed !== void 0);
         try {
-          await this.#attempt(group, wellFormed);
-          await this.#attempt(
+          await this.#tryDecrypt(group, wellFormed);
+          await this.#tryDecrypt(
             group,
             items.filter(({ code }) => code === "wrong_key"),
             true
           );
-          await this.#attempt(group, await this.#meetSenders(items.filter((item) => this.#hasUnknownSender(item))));
+          await this.#tryDecrypt(group, await this.#fetchSenderKeys(items.filter((item) => this.#hasUnknownSender(item))));
         } catch (error) {
           for (const item of wellFormed) item.reason = asError(error).name === "no_keys" ? "no_keys" : "key_pending";
         }
         await this.#markNonReaders(group, wellFormed);
         for (const item of items) this.#record(group, item);
-        this.#count(
+        this.#reportUnreadable(
           group,
           items.filter(({ opened: opened2 }) => opened2 === void 0)
         );
         return items;
       }
-      async #attempt(group, items, isKeyDoubted = false) {
+      async #tryDecrypt(group, items, isKeyDoubted = false) {
         if (items.length === 0) return;
         await this.#device.own();
         const keys = await this.#keyring.find(
@@ -12685,7 +12683,7 @@ var init_opener = __esm({
           const key = keys.get(Number(header.key)) ?? "key_pending";
           if (typeof key === "string") item.reason = key;
           if (typeof key === "string" || sealed === void 0) return [];
-          return [{ item, message: { key, sealed, header: boundOf(id, header.sender, header.device, header) } }];
+          return [{ item, message: { key, sealed, header: boundHeaderOf(id, header.sender, header.device, header) } }];
         });
         const messages = tried.map(({ message }) => message);
         const results = await this.#context.core.call("open", { own: await this.#device.own(), messages });
@@ -12721,13 +12719,15 @@ var init_opener = __esm({
         }
       }
       #hasUnknownSender({ code, opened: opened2, header }) {
-        return code === "unknown_signer" || opened2?.signer === "unconfirmed" && !this.#met.has(hex(header.sender));
+        return code === "unknown_signer" || opened2?.signer === "unconfirmed" && !this.#fetchedSenders.has(hex(header.sender));
       }
       /** Fetches the current keys of the items' senders. Returns the items for whose sender that succeeded. */
-      async #meetSenders(items) {
+      async #fetchSenderKeys(items) {
         const senders = new Map(items.map(({ header }) => [hex(header.sender), header.sender]));
-        await Promise.all([...senders].map(([name, user]) => this.#device.meet(user).catch(() => senders.delete(name))));
-        for (const name of senders.keys()) remember2(this.#met, name, true, MESSAGES_IN_MEMORY);
+        await Promise.all(
+          [...senders].map(([name, user]) => this.#device.fetchKeysOf(user).catch(() => senders.delete(name)))
+        );
+        for (const name of senders.keys()) remember(this.#fetchedSenders, name, true, MESSAGES_IN_MEMORY);
         for (const item of items) item.reason = "key_pending";
         return items.filter(({ header }) => senders.has(hex(header.sender)));
       }
@@ -12735,7 +12735,7 @@ var init_opener = __esm({
         if (opened2 !== void 0 && key !== void 0) {
           const { content, signer, proof, keepMs } = opened2;
           openings.set(entry, { header, content, signer, proof, keepMs });
-          this.#know(`${group} ${header.seq}`, {
+          this.#rememberMessage(`${group} ${header.seq}`, {
             key,
             message: header.clientMsgId.slice(),
             content: header.holds & HOLDS_POLL ? content : void 0,
@@ -12747,27 +12747,27 @@ var init_opener = __esm({
           openings.set(entry, { unreadable: unreadable(reason) });
           if (reason === "damaged" || reason === "forged") return;
         }
-        const samples = this.#samples.get(group) ?? /* @__PURE__ */ new Map();
-        remember2(samples, `${header.key} ${hex(header.sender)}`, entry, SAMPLES);
-        remember2(this.#samples, group, samples, SAMPLED_GROUPS);
+        const samples = this.#retrySamples.get(group) ?? /* @__PURE__ */ new Map();
+        remember(samples, `${header.key} ${hex(header.sender)}`, entry, SAMPLES);
+        remember(this.#retrySamples, group, samples, SAMPLED_GROUPS);
       }
       /**
        * Remembers a decrypted message. If its seq already has a different one, that one stays and is marked as contested:
        * no signature covers the seq, so a later entry must not replace the one that was shown.
        */
-      #know(name, next) {
+      #rememberMessage(name, next) {
         const first = this.#known.get(name) ?? next;
         const isSame = !first.isContested && sameBytes(first.message, next.message) && sameBytes(first.key, next.key);
-        remember2(this.#known, name, isSame ? next : { ...first, isContested: true }, MESSAGES_IN_MEMORY);
+        remember(this.#known, name, isSame ? next : { ...first, isContested: true }, MESSAGES_IN_MEMORY);
       }
       /**
        * Reports to the node, for its metrics, how many messages this device should have been able to read but could not.
        */
-      #count(group, closed) {
-        for (const [name, reason] of COUNTED) {
-          const fresh = closed.filter((item) => item.reason === name && !this.#counted.has(`${group} ${item.header.seq}`));
+      #reportUnreadable(group, closed) {
+        for (const [name, reason] of REPORTED_REASONS) {
+          const fresh = closed.filter((item) => item.reason === name && !this.#reported.has(`${group} ${item.header.seq}`));
           if (fresh.length === 0) continue;
-          for (const { header } of fresh) remember2(this.#counted, `${group} ${header.seq}`, true, MESSAGES_IN_MEMORY);
+          for (const { header } of fresh) remember(this.#reported, `${group} ${header.seq}`, true, MESSAGES_IN_MEMORY);
           this.#context.log(`${fresh.length} unreadable from entry ${fresh[0]?.header.seq} on: ${name}`, group);
           ask(this.#context, { case: "reportUnreadable", value: { reason, count: fresh.length } }, "ok").catch(() => {
           });
@@ -12781,27 +12781,24 @@ var init_opener = __esm({
 function trusted(known) {
   if (!known.isDoubted && !known.isContested) return known;
   const why = "nothing proves that a reader wrote this message, so the server might read a reaction or a vote";
-  throw new FolkmootError(Code.Forbidden, "forbidden", why, false);
+  throw refusalError(Code.Forbidden, why);
 }
-function withFilesAndPoll(send2) {
-  const { attachments, poll } = fromBinary(ContentSchema, send2.body);
+function withFilesAndPoll(send) {
+  const { attachments, poll } = fromBinary(ContentSchema, send.body);
   if (attachments.some(
     ({ key, thumbnail, thumbnailKey }) => key.length === 0 || thumbnail.length > 0 && thumbnailKey.length === 0
   )) {
     throw unavailable("a file that was uploaded without encryption");
   }
   const files = attachments.flatMap(({ object, thumbnail }) => thumbnail.length > 0 ? [object, thumbnail] : [object]);
-  if (poll === void 0) return { ...send2, files };
+  if (poll === void 0) return { ...send, files };
   const { options, several, anonymous, closesAtMs } = poll;
-  return { ...send2, files, poll: create2(PollRulesSchema, { options: options.length, several, anonymous, closesAtMs }) };
+  return { ...send, files, poll: create2(PollRulesSchema, { options: options.length, several, anonymous, closesAtMs }) };
 }
-async function earlierResult(session, send2, obstacle) {
+async function earlierResult(session, send, obstacle) {
   if (obstacle.temporary || obstacle.code < Code.NotFound) throw obstacle;
-  const body = toBinary(
-    EncryptedBodySchema,
-    create2(EncryptedBodySchema, { salt: new Uint8Array(16), box: new Uint8Array(16) })
-  );
-  const value = { ...send2, body, cipher: 1 /* MLS */, key: 2n ** 64n - 1n };
+  const body = encodeBody(EncryptedBodySchema, { salt: new Uint8Array(16), box: new Uint8Array(16) });
+  const value = { ...send, body, cipher: 1 /* MLS */, key: 2n ** 64n - 1n };
   return session.forward({ case: "send", value }).catch(() => Promise.reject(obstacle));
 }
 var WITHOUT_CONTENT, EVENTS, SEAL_TRIES, unavailable, Outbound;
@@ -12810,6 +12807,8 @@ var init_outbound = __esm({
     "use strict";
     init_esm();
     init_wire();
+    init_act();
+    init_collections();
     init_errors();
     init_client_pb();
     init_entry_pb();
@@ -12818,7 +12817,6 @@ var init_outbound = __esm({
     init_limits();
     init_session();
     init_entries();
-    init_host();
     init_responses2();
     init_timers();
     init_tree_update();
@@ -12872,12 +12870,7 @@ var init_outbound = __esm({
       17 /* SLOW */
     ]);
     SEAL_TRIES = 6;
-    unavailable = (what) => new FolkmootError(
-      Code.Forbidden,
-      "forbidden",
-      `${what} is not available in an encrypted conversation: the server could read it`,
-      false
-    );
+    unavailable = (what) => refusalError(Code.Forbidden, `${what} is not available in an encrypted conversation: the server could read it`);
     Outbound = class {
       #context;
       #device;
@@ -12905,7 +12898,7 @@ var init_outbound = __esm({
         const sendWith = (plain, fields) => session.forward({ ...plain, value: { ...plain.value, ...fields } });
         switch (request.case) {
           case "send":
-            return WRITTEN.has(request.value.kind) ? this.#sendMessage(session, group, request.value) : this.#sendEvent(session, group, request.value);
+            return ENCRYPTED_KINDS.has(request.value.kind) ? this.#sendMessage(session, group, request.value) : this.#sendEvent(session, group, request.value);
           case "startCall":
             return this.#startCall(session, group, request.value);
           case "reactTo":
@@ -12915,8 +12908,7 @@ var init_outbound = __esm({
           case "voteIn": {
             const order = await pollOrder(core, trusted(await this.#message(group, request.value.seq)));
             const choices = request.value.choices.map((option) => order.indexOf(option)).sort((a, b) => a - b);
-            if (choices.includes(-1))
-              throw new FolkmootError(Code.Invalid, "invalid", "the poll has no such option", false);
+            if (choices.includes(-1)) throw refusalError(Code.Invalid, "the poll has no such option");
             return sendWith(request, { choices });
           }
           case "getReactors": {
@@ -12965,7 +12957,7 @@ var init_outbound = __esm({
         const me = session.welcome.user;
         await this.#device.own();
         const peer = request.case === "openDirect" ? request.value.peer : void 0;
-        if (peer !== void 0 && !await this.#device.meet(peer)) throw withoutKeys(userIdText(peer));
+        if (peer !== void 0 && !await this.#device.fetchKeysOf(peer)) throw withoutKeys(userIdText(peer));
         const reply = await session.forward(request);
         const id = replyOf(reply, "groupCreated").group;
         const group = groupIdText(id);
@@ -12999,9 +12991,10 @@ var init_outbound = __esm({
         if (removes) this.#trees.removed(group, userIdText(value.subject));
         return reply;
       }
+      /** Sends a request that adds a member, and then lets that member read. */
       async #add(session, group, user, request) {
         await this.#device.own();
-        if (!await this.#device.meet(user)) throw withoutKeys(userIdText(user));
+        if (!await this.#device.fetchKeysOf(user)) throw withoutKeys(userIdText(user));
         const people = await this.#chosen.withJoins(group, [{ user: userIdText(user) }]);
         const reply = await this.#choose(session, group, people, request);
         const letIn = (await this.#chosen.of(group)).map((one) => one.user).filter((one) => one === userIdText(user));
@@ -13029,7 +13022,7 @@ var init_outbound = __esm({
           clientMsgId: start.clientMsgId,
           kind: 1 /* MESSAGE */,
           mentions: ring,
-          body: toBinary(ContentSchema, create2(ContentSchema, { text: CALL_TEXT }))
+          body: encodeBody(ContentSchema, { text: CALL_TEXT })
         });
         return this.#sendMessage(session, group, plain, ({ body, key, keyCheck: keyCheck2 }) => ({
           case: "startCall",
@@ -13041,28 +13034,28 @@ var init_outbound = __esm({
        * the newest key.
        */
       async #sendMessage(session, group, plain, requestOf = (value) => ({ case: "send", value })) {
-        const send2 = withFilesAndPoll(plain);
-        const header = boundOf(send2.group, session.welcome.user, this.#context.host.device(), send2);
-        const id = hex(send2.clientMsgId);
-        for (let attempt2 = 0; ; attempt2++) {
-          const result2 = await this.#trees.seal(group, header, send2.body, Number(send2.keepMs)).catch(asError);
-          if (result2 instanceof FolkmootError) return earlierResult(session, send2, result2);
+        const send = withFilesAndPoll(plain);
+        const header = boundHeaderOf(send.group, session.welcome.user, this.#context.host.device(), send);
+        const id = hex(send.clientMsgId);
+        for (let attempt = 0; ; attempt++) {
+          const result2 = await this.#trees.seal(group, header, send.body, Number(send.keepMs)).catch(asError);
+          if (result2 instanceof FolkmootError) return earlierResult(session, send, result2);
           const { number, check, salt, sealed } = result2;
-          if (send2.kind !== 13 /* EDIT */ && !this.#accepted.has(id)) this.#keepOrder(group, number);
-          const body = toBinary(EncryptedBodySchema, create2(EncryptedBodySchema, { salt, box: sealed }));
-          const value = { ...send2, body, cipher: 1 /* MLS */, key: BigInt(number), keyCheck: check };
+          if (send.kind !== 13 /* EDIT */ && !this.#accepted.has(id)) this.#keepOrder(group, number);
+          const body = encodeBody(EncryptedBodySchema, { salt, box: sealed });
+          const value = { ...send, body, cipher: 1 /* MLS */, key: BigInt(number), keyCheck: check };
           try {
             const reply = await session.forward(requestOf(value));
             if (replyOf(reply, "sent").accepted)
-              remember2(this.#accepted, id, { group, key: number, ...this.#accepted.get(id), blocks: true }, OUTBOX_MAX);
+              remember(this.#accepted, id, { group, key: number, ...this.#accepted.get(id), blocks: true }, OUTBOX_MAX);
             else this.#accepted.delete(id);
             return reply;
           } catch (error) {
             const { code } = asError(error);
             if (code !== Code.RekeyFirst && code !== Code.OldKey) throw error;
             this.#trees.refused(group);
-            if (attempt2 >= SEAL_TRIES) throw error;
-            if (attempt2 > 0) await backOff(attempt2);
+            if (attempt >= SEAL_TRIES) throw error;
+            if (attempt > 0) await backOff(attempt);
           }
         }
       }
@@ -13081,7 +13074,7 @@ var init_outbound = __esm({
 });
 
 // src/encryption/sweep.ts
-var OVER, MARKS, NEW_LIST_MS, Sweep;
+var ACCESS_ENDED_CODES, MARKS, NEW_LIST_MS, Sweep;
 var init_sweep = __esm({
   "src/encryption/sweep.ts"() {
     "use strict";
@@ -13092,7 +13085,7 @@ var init_sweep = __esm({
     init_host();
     init_trees();
     init_vault();
-    OVER = [Code.NotFound, Code.Banned, Code.Dissolved];
+    ACCESS_ENDED_CODES = [Code.NotFound, Code.Banned, Code.Dissolved];
     MARKS = "group.checked";
     NEW_LIST_MS = 1e3;
     Sweep = class {
@@ -13103,12 +13096,12 @@ var init_sweep = __esm({
       #chosen;
       #changed;
       #marks = {};
-      constructor(context, device, trees, chosen, changed3) {
+      constructor(context, device, trees, chosen, changed2) {
         this.#context = context;
         this.#device = device;
         this.#trees = trees;
         this.#chosen = chosen;
-        this.#changed = changed3;
+        this.#changed = changed2;
       }
       runInBackground(afterMs = 0) {
         const { host, timers: timers2 } = this.#context;
@@ -13142,17 +13135,17 @@ var init_sweep = __esm({
         const due = [.../* @__PURE__ */ new Set([...heads.keys(), ...Object.keys(marks)])].filter(
           (group) => !heads.get(group) || withChosen.has(group) || marks[group] !== `${generation} ${heads.get(group)}`
         );
-        this.#show(due.filter((group) => !marks[group]?.startsWith(`${generation} `)));
+        this.#setUnfinished(due.filter((group) => !marks[group]?.startsWith(`${generation} `)));
         let obstacle = "";
         for (const group of due) {
           const others = this.unfinished.filter((one) => one !== group);
           try {
             const head = await this.#check(group, heads.get(group));
             marks[group] = head === void 0 ? void 0 : `${generation} ${head}`;
-            this.#show(others);
+            this.#setUnfinished(others);
           } catch (error) {
             obstacle = asError(error).message;
-            this.#show([...others, group]);
+            this.#setUnfinished([...others, group]);
           }
         }
         await this.#device.own();
@@ -13172,7 +13165,7 @@ var init_sweep = __esm({
           if (status.access !== "waiting" && status.access !== "alone") checkAccess(status);
           return status.access === "waiting" ? "" : head ?? "";
         } catch (error) {
-          if (!OVER.includes(asError(error).code)) throw error;
+          if (!ACCESS_ENDED_CODES.includes(asError(error).code)) throw error;
         }
         for (const part of isListed ? [] : ["state", "keys", "page"])
           await this.#context.vault.set(nameOf(group, part), void 0);
@@ -13187,7 +13180,7 @@ var init_sweep = __esm({
         const groups = pages.flatMap(({ groups: groups2 }) => groups2).filter(({ group }) => isEncrypted(group)).sort((a, b) => Number((b.head?.hlc ?? 0n) - (a.head?.hlc ?? 0n)));
         return new Map(groups.map(({ group, head }) => [groupIdText(group), head ? hex(head.chain) : ""]));
       }
-      #show(unfinished) {
+      #setUnfinished(unfinished) {
         this.unfinished = unfinished;
         this.#changed();
       }
@@ -15120,7 +15113,7 @@ function folded(word) {
 }
 function piecesOf(source) {
   const pieces = [];
-  for (const { 0: written2, index: start } of source.matchAll(PIECE2)) {
+  for (const { 0: written2, index: start } of source.matchAll(PIECE)) {
     const before = pieces.at(-1);
     pieces.push({
       word: folded(written2),
@@ -15144,7 +15137,7 @@ function textOf(source) {
   const words2 = ` ${written2.map(({ word }) => `${word} `).join("")}${further.map(({ word }) => ` ${word} `).join("")}`;
   return { source, pieces: [...written2, ...further], words: words2 };
 }
-var JOINED, HAN, KATAKANA, OTHER_UNSPACED, EMOJI, LETTER, WORD, RUN, PIECE2, UNSPACED, ONLY_HAN, IN_DICTIONARY, isRun, isHan, needsDictionary, isLetters, isJoiner, isConnector, VARIANTS;
+var JOINED, HAN, KATAKANA, OTHER_UNSPACED, EMOJI, LETTER, WORD, RUN, PIECE, UNSPACED, ONLY_HAN, IN_DICTIONARY, isRun, isHan, needsDictionary, isLetters, isJoiner, isConnector, VARIANTS;
 var init_text = __esm({
   "src/words/text.ts"() {
     "use strict";
@@ -15156,7 +15149,7 @@ var init_text = __esm({
     LETTER = `(?![${OTHER_UNSPACED}${KATAKANA}${EMOJI}।॥])[\\p{Alphabetic}\\p{N}\\u0900-\\u0dff]`;
     WORD = `[a-z]#|(?:[a-z0-9]|${LETTER}|(?<=\\d)\\.(?=\\d))+(?:(?<=[a-z])\\+\\+)?`;
     RUN = `[${KATAKANA}]+|[${OTHER_UNSPACED}][${OTHER_UNSPACED}ー]*`;
-    PIECE2 = new RegExp(`${WORD}|${RUN}|[\\u{1f1e6}-\\u{1f1ff}]{1,2}|[${EMOJI}]`, "gu");
+    PIECE = new RegExp(`${WORD}|${RUN}|[\\u{1f1e6}-\\u{1f1ff}]{1,2}|[${EMOJI}]`, "gu");
     UNSPACED = new RegExp(`^[${OTHER_UNSPACED}${KATAKANA}]`, "u");
     ONLY_HAN = new RegExp(`^[${HAN}]+$`, "u");
     IN_DICTIONARY = new RegExp(`^[${HAN}ぁ-ゖ々-〇ー]+$`, "u");
@@ -15470,7 +15463,7 @@ function parseQuery(query) {
   });
   const patterns = [0, 1, 2, 3].map((last) => all(each.map((alternatives) => upTo(last, alternatives))));
   const inOrder4 = isShort && each.length > 1 ? together(query) : all([]);
-  const find3 = (source) => {
+  const find2 = (source) => {
     const text = textOf(source);
     let found;
     for (let rank = patterns.length; rank > 0; rank--) {
@@ -15480,7 +15473,7 @@ function parseQuery(query) {
     }
     return found?.rank === 1 && inOrder4(text) ? { ...found, rank: 0 } : found;
   };
-  return { isEmpty: each.length === 0, find: find3 };
+  return { isEmpty: each.length === 0, find: find2 };
 }
 function together(query) {
   const closed = query.replace(
@@ -15507,9 +15500,9 @@ function ofLinked(pieces) {
   const [first, second] = pieces;
   if (first === void 0 || second === void 0) return ofWord(first?.word ?? "");
   const wanted = sequence(pieces);
-  const chunks = divided(pieces, isConnector);
-  if (chunks.length > 1) {
-    const separate = chunks.filter(([start], at) => at === 0 || !isParticle(start?.word ?? ""));
+  const chunks2 = divided(pieces, isConnector);
+  if (chunks2.length > 1) {
+    const separate = chunks2.filter(([start], at) => at === 0 || !isParticle(start?.word ?? ""));
     return [[words(wanted)], [], [], [all(separate.map((chunk) => anyRank(ofLinked(chunk))))]];
   }
   const isJoined = pieces.slice(1).every(({ gap }) => isJoiner(gap));
@@ -15592,12 +15585,12 @@ function searchForm(text) {
   return bare.replace(SPECIAL_LETTERS, (letter) => PLAIN_LETTERS[letter] ?? letter).normalize("NFC");
 }
 function findIn({ kind, text, attachments, poll, packet }, query) {
-  if (!WRITTEN2.has(kind)) return void 0;
+  if (!WRITTEN.has(kind)) return void 0;
   const options = poll?.options.map((option) => typeof option === "string" ? option : option.text) ?? [];
   const parts = [text, ...attachments.map(({ name }) => name), poll?.question ?? "", ...options, packet?.greeting ?? ""];
   return query.find(searchForm(parts.join("\n")));
 }
-var OPTIONAL_MARKS, PLAIN_LETTERS, SPECIAL_LETTERS, WRITTEN2;
+var OPTIONAL_MARKS, PLAIN_LETTERS, SPECIAL_LETTERS, WRITTEN;
 var init_search = __esm({
   "src/search.ts"() {
     "use strict";
@@ -15605,7 +15598,7 @@ var init_search = __esm({
     OPTIONAL_MARKS = /[\u0300-\u036f\u0591-\u05bd\u05bf\u05c1\u05c2\u05c7\u064b-\u065f\u0670\u1ab0-\u1aff\u1dc0-\u1dff\ufe00-\ufe0f\ufe20-\ufe2f]/g;
     PLAIN_LETTERS = { ß: "ss", æ: "ae", œ: "oe", ø: "o", ł: "l", đ: "d", ħ: "h", ı: "i", ς: "σ" };
     SPECIAL_LETTERS = new RegExp(`[${Object.keys(PLAIN_LETTERS).join("")}]`, "g");
-    WRITTEN2 = /* @__PURE__ */ new Set(["message", "action", "notice", "edit"]);
+    WRITTEN = /* @__PURE__ */ new Set(["message", "action", "notice", "edit"]);
   }
 });
 
@@ -15644,25 +15637,21 @@ function parse(search2, me) {
 }
 async function searchLog(context, opener, search2) {
   const group = groupIdText(search2.group);
-  const find3 = parse(search2, userIdText(needSession(context).welcome.user));
+  const find2 = parse(search2, userIdText(needSession(context).welcome.user));
   const limit = Math.min(search2.limit || PAGE_MESSAGES, MESSAGES_AT_ONCE);
   let before = Number(new TextDecoder().decode(search2.page));
-  if (!Number.isSafeInteger(before) || before < 0) throw invalid("page: must be `next` of the previous page");
+  if (!Number.isSafeInteger(before) || before < 0)
+    throw refusalError(Code.Invalid, "page: must be `next` of the previous page");
   const hits = [];
   for (let pages = 0; pages < LOG_PAGES && hits.length < limit && before !== 1; pages++) {
-    const value = create2(HistorySchema, {
-      group: search2.group,
-      before: BigInt(before),
-      limit: LARGE_PAGE,
-      backward: true
-    });
+    const value = { group: search2.group, before: BigInt(before), limit: LARGE_PAGE, backward: true };
     const page = await ask(context, { case: "history", value }, "log");
     await opener.open(group, page.entries);
     const entries = page.entries.map(readEntry);
     if (entries.some(({ unreadable: unreadable2 }) => unreadable2 && unreadable2.next !== "ask_sender"))
       throw FolkmootError.of(Code.Unavailable);
     before = entries[0]?.seq ?? 1;
-    const candidates = entries.filter((entry) => entry.kind === "edit" || find3(messageOf(entry))).reverse();
+    const candidates = entries.filter((entry) => entry.kind === "edit" || find2(messageOf(entry))).reverse();
     const current2 = await fetchEntries(
       context,
       group,
@@ -15674,7 +15663,7 @@ async function searchLog(context, opener, search2) {
     for (const { seq, header } of candidates) {
       const [entry, change] = [originals, changes].map((bySeq2) => bySeq2.get(header.target || header.seq));
       const [message] = messagesOf({ entries: entry ? [entry] : [], changes: change ? [change] : [] });
-      const found = message && find3(message);
+      const found = message && find2(message);
       if (!message || !found || (message.edited ?? message.seq) !== seq || context.host.hides(group, message.seq))
         continue;
       if (hits.push(create2(SearchHitSchema, { group: search2.group, entry, change, ...found })) < limit) continue;
@@ -15684,14 +15673,13 @@ async function searchLog(context, opener, search2) {
   }
   return create2(SearchResultsSchema, { hits, next: new TextEncoder().encode(before > 1 ? `${before}` : "") });
 }
-var LOG_PAGES, DAY_MS, invalid;
+var LOG_PAGES, DAY_MS;
 var init_search2 = __esm({
   "src/encryption/search.ts"() {
     "use strict";
     init_esm();
     init_entry();
     init_errors();
-    init_client_pb();
     init_search_pb();
     init_ids();
     init_limits();
@@ -15703,7 +15691,6 @@ var init_search2 = __esm({
     init_host();
     LOG_PAGES = 4;
     DAY_MS = 864e5;
-    invalid = (why) => new FolkmootError(Code.Invalid, "invalid", why, false);
   }
 });
 
@@ -15743,17 +15730,17 @@ var init_engine = __esm({
     CHECK_PAGE_MS = 5e3;
     Engine = class {
       encryption;
+      device;
+      trees;
       #context;
-      #device;
       #keyring;
       #readers;
       #opener;
-      #trees;
       #sweep;
       #inbound;
       #outbound;
       /** The device's state and key generation for which the open conversations were last checked. */
-      #seen = "";
+      #checkedFor = "";
       constructor(host) {
         if (host.options.encryption === void 0) throw noEncryption();
         const context = {
@@ -15770,17 +15757,17 @@ var init_engine = __esm({
         const device = new Device(context, (before) => this.#deviceChanged(before));
         const chosen = new Chosen(context);
         this.#context = context;
-        this.#device = device;
-        this.#keyring = new Keyring(context, device, (group) => this.#trees.updateSoon(group));
-        this.#readers = new Readers(context, (group) => this.#trees.update(group));
+        this.device = device;
+        this.#keyring = new Keyring(context, device, (group) => this.trees.updateSoon(group));
+        this.#readers = new Readers(context, (group) => this.trees.update(group));
         this.#opener = new Opener(context, device, this.#keyring, this.#readers, async (group, leaves) => {
-          for (const { seq } of leaves) this.#trees.sawLeave(group, Number(seq));
+          for (const { seq } of leaves) this.trees.sawLeave(group, Number(seq));
           await chosen.outdate(
             group,
             ({ user, at }) => leaves.some(({ subject, hlc: hlc2 }) => hlcMillis(hlc2) > at && sameBytes(subject, userIdBytes(user)))
           ).catch(() => context.log("cannot end the choices of those who have left", group));
         });
-        this.#trees = new Trees(context, device, chosen, {
+        this.trees = new Trees(context, device, chosen, {
           learned: async (group, keys) => {
             if (await this.#keyring.keep(group, keys)) this.#opener.retry(group);
           },
@@ -15792,46 +15779,37 @@ var init_engine = __esm({
           changed: (group, isUnfit) => this.encryption.calls.changed(group, isUnfit),
           left: (group, seq) => this.encryption.calls.left(group, seq)
         });
-        this.#sweep = new Sweep(context, device, this.#trees, chosen, () => this.encryption.emit("change", void 0));
+        this.#sweep = new Sweep(context, device, this.trees, chosen, () => this.encryption.emit("change", void 0));
         this.#inbound = new Inbound(context, device, this.#opener);
-        this.#outbound = new Outbound(context, device, this.#trees, this.#opener, chosen);
-        this.encryption = new Api(context, device, this.#trees, this.#sweep, this.#opener, this.#keyring, chosen);
+        this.#outbound = new Outbound(context, device, this.trees, this.#opener, chosen);
+        this.encryption = new Api(context, device, this.trees, this.#sweep, this.#opener, this.#keyring, chosen);
         context.timers.run("load the keys", 0, () => device.load());
-      }
-      storedDevice() {
-        return this.#device.storedId();
-      }
-      askingForKeys() {
-        this.#device.asking();
       }
       /**
        * Call this when a session has begun. It checks the device's keys, and retries the entries that are still unreadable.
        */
       attach() {
-        this.#device.attach();
+        this.device.attach();
         this.#refreshAfter(0);
         this.#opener.retryAll();
       }
       activated(group, isResumed) {
         if (!isEncrypted(group)) return;
         if (!isResumed) this.#opener.forget(group);
-        this.#trees.activated(group, isResumed);
-      }
-      deactivated(group) {
-        this.#trees.deactivated(group);
+        this.trees.activated(group, isResumed);
       }
       /** Handles what a push says about keys, without waiting for earlier pushes to be decrypted. */
-      heard(body) {
+      onPush(body) {
         if (body.case === "tentative") this.#outbound.settled(groupIdText(body.value.group), body.value.settled);
         if (body.case === "bump") this.#sweep.bumped(groupIdText(body.value.group));
         if (body.case === "bump" && body.value.head !== void 0 && isEncrypted(body.value.group))
-          this.#trees.bumped(groupIdText(body.value.group), body.value.head);
+          this.trees.bumped(groupIdText(body.value.group), body.value.head);
         if (body.case !== "keysChanged" && body.case !== "gap" && body.case !== "accessLost") return;
         const group = groupIdText(body.value.group);
-        this.#trees.changed(group);
+        this.trees.changed(group);
         if (!isSelfGroup(group)) return;
-        this.#device.doubt();
-        this.#trees.allChanged();
+        this.device.invalidate();
+        this.trees.allChanged();
         this.#refreshAfter(0);
       }
       openStored(group, entries, isNewestPage) {
@@ -15855,10 +15833,10 @@ var init_engine = __esm({
        * Rejects if the recovery key is not marked as saved, because the user may then still need the keys on this device.
        */
       async checkRecoveryKey() {
-        await this.#device.load();
+        await this.device.load();
         if (!this.encryption.isRecoveryKeyUnsaved) return;
         const why = "the recovery key is not marked as saved, so nothing was deleted: let the user save one first";
-        throw new FolkmootError(Code.Forbidden, "forbidden", why, false);
+        throw refusalError(Code.Forbidden, why);
       }
       /** Deletes the keys if they are kept outside the store, in the option `keys`. */
       async eraseKeys() {
@@ -15871,7 +15849,7 @@ var init_engine = __esm({
       async #open(body, group) {
         await this.#inbound.open(body, group);
         if (group !== void 0 && body.case === "deliver" && body.value.entries.some(changesKeys))
-          this.#trees.changed(group);
+          this.trees.changed(group);
         const { store } = this.#context.host.options;
         if (store === void 0 || group === void 0 || body.case !== "deliver" && body.case !== "log") return;
         this.#context.timers.run(`check the page of ${group}`, CHECK_PAGE_MS, async () => {
@@ -15886,30 +15864,30 @@ var init_engine = __esm({
       #refreshAfter(ms) {
         this.#context.timers.run("check the devices", ms, async () => {
           if (this.#context.host.session() === void 0) return;
-          if (ms > 0) this.#device.doubt();
+          if (ms > 0) this.device.invalidate();
           try {
-            await this.#device.refreshOnce();
+            await this.device.refreshOnce();
             this.#sweep.runInBackground();
           } finally {
-            this.#refreshAfter(askAgainAfter(this.#device.linkAskedAt));
+            this.#refreshAfter(pollInterval(this.device.linkAskedAt));
           }
         });
       }
       #deviceChanged(before) {
-        const { state, generation, problem } = this.#device;
+        const { state, generation, problem } = this.device;
         if (state === "ended") for (const part of [this.#keyring, this.#readers, this.#opener]) part.forget();
         const isUnlocked = before !== "ready" && before !== "loading";
         if (state === "ready" && problem === void 0 && (isUnlocked || this.#inbound.lacksDrafts)) {
           this.#inbound.lacksDrafts = false;
           this.#context.host.readLists();
         }
-        if (this.#seen !== `${state} ${generation}`) {
-          this.#seen = `${state} ${generation}`;
+        if (this.#checkedFor !== `${state} ${generation}`) {
+          this.#checkedFor = `${state} ${generation}`;
           this.#opener.retryAll();
-          this.#trees.allChanged();
+          this.trees.allChanged();
           this.#sweep.runInBackground();
         }
-        if (this.#device.linkAskedAt !== void 0) this.#refreshAfter(askAgainAfter(this.#device.linkAskedAt));
+        if (this.device.linkAskedAt !== void 0) this.#refreshAfter(pollInterval(this.device.linkAskedAt));
         this.encryption.emit("change", void 0);
       }
     };
@@ -15995,7 +15973,7 @@ var init_text2 = __esm({
     utf82 = new TextEncoder();
     byteLength = (text) => utf82.encode(text).length;
     isBlank2 = (text) => !/\P{White_Space}/u.test(text);
-    tooLarge = (what, most) => new FolkmootError(Code.TooLarge, "too_large", `${what} can have at most ${most} bytes`, false);
+    tooLarge = (what, most) => refusalError(Code.TooLarge, `${what} can have at most ${most} bytes`);
   }
 });
 
@@ -16010,7 +15988,7 @@ __export(requests_exports, {
 function refuseEncrypted(group) {
   if (!isEncrypted(group)) return;
   const text = "an encrypted conversation has neither signals nor streamed messages: send a message instead";
-  throw new FolkmootError(Code.Forbidden, "forbidden", text, false);
+  throw refusalError(Code.Forbidden, text);
 }
 async function sendSignal(session, group, name, signal) {
   refuseEncrypted(group);
@@ -16021,7 +15999,7 @@ async function sendSignal(session, group, name, signal) {
 }
 async function sendValue(session, group, name, value, isWatching) {
   if (typeof value !== "string") throw new TypeError("the value of a signal must be a string, such as JSON");
-  if (isWatching) throw new FolkmootError(Code.Forbidden, "forbidden", "only members send values: join first", false);
+  if (isWatching) throw refusalError(Code.Forbidden, "only members send values: join first");
   if (byteLength(value) > SIGNAL_VALUE_MAX) throw tooLarge("the value of a signal", SIGNAL_VALUE_MAX);
   await sendSignal(session, group, name, { case: "value", value });
 }
@@ -16077,22 +16055,17 @@ var init_requests = __esm({
 
 // src/incoming/host.ts
 async function connectionChange(host, signal, ms) {
-  await new Promise((resolve) => {
-    const end2 = () => {
-      clearTimeout(timer);
-      for (const stop of stops) stop();
-      signal?.removeEventListener("abort", end2);
-      resolve();
-    };
-    const timer = ms === void 0 ? void 0 : setTimeout(end2, ms);
-    const stops = [host.on("state", end2), host.on("welcome", end2)];
-    signal?.addEventListener("abort", end2);
-    if (signal?.aborted) end2();
-  });
+  const sleeper = new Sleeper();
+  const wake = () => sleeper.wake();
+  const stops = [host.on("state", wake), host.on("welcome", wake)];
+  signal?.addEventListener("abort", wake);
+  if (!signal?.aborted) await sleeper.sleep(ms);
+  for (const stop of stops) stop();
+  signal?.removeEventListener("abort", wake);
   if (signal?.aborted) throw closedError("the signal was aborted");
 }
 async function persist(host, work, signal) {
-  for (let attempt2 = 0; ; ) {
+  for (let attempt = 0; ; ) {
     const [stopped, session] = [host.stopped(), host.session()];
     if (stopped !== void 0) throw stopped;
     if (!session?.alive) {
@@ -16105,7 +16078,7 @@ async function persist(host, work, signal) {
       if (!(error instanceof FolkmootError)) throw error;
       if (!session.alive) continue;
       if (!canSucceedLater(error) || error.code === Code.Muted) throw error;
-      await connectionChange(host, signal, retryPause(host, attempt2++, error));
+      await connectionChange(host, signal, retryPause(host, attempt++, error));
     }
   }
 }
@@ -16115,7 +16088,7 @@ var init_host2 = __esm({
     "use strict";
     init_backoff();
     init_errors();
-    retryPause = (host, attempt2, error) => Math.max(error?.retryAfterMs ?? 0, fullJitter(attempt2, host.options.random));
+    retryPause = (host, attempt, error) => Math.max(error?.retryAfterMs ?? 0, fullJitter(attempt, host.options.random));
   }
 });
 
@@ -16195,6 +16168,7 @@ var init_writer = __esm({
   "src/live/writer.ts"() {
     "use strict";
     init_esm();
+    init_backoff();
     init_entry();
     init_errors();
     init_client_pb();
@@ -16243,7 +16217,7 @@ var init_writer = __esm({
         const clientMsgId = this.#start.clientMsgId?.(earlier) ?? new Uint8Array();
         const plain = earlier > 0 && { body: toBinary(ContentSchema, this.content), mentions: [], mentionsAll: false };
         const { seq, repeated } = await sendEntry(retry, { ...this.#placeholder, ...plain, clientMsgId });
-        if (seq === 0) throw new FolkmootError(Code.Invalid, "invalid", "the placeholder is a command of a bot", false);
+        if (seq === 0) throw refusalError(Code.Invalid, "the placeholder is a command of a bot");
         this.seqs.push(seq);
         return repeated;
       }
@@ -16265,41 +16239,41 @@ var init_writer = __esm({
       signal = this.#aborter.signal;
       #start;
       #messages;
-      #others;
+      #activeWriters;
       #key;
-      /** The start of the text, which finished messages have. */
-      #finished;
+      /** The start of the text that is already stored in finished messages. */
+      #finishedText;
       /** The rest of the text, in whole characters. `#bytes` is its length in UTF-8. */
       #text;
       #bytes;
       /** Whether the current message is full and finished, and the next one has not begun. */
-      #isBetween = false;
-      #handover;
+      #isBetweenMessages = false;
+      #rollover;
       /** The first half of a surrogate pair whose second half comes with the next piece. */
-      #half = "";
+      #highSurrogate = "";
       /**
        * How much of the text the edge of this session has, in UTF-16 code units and in bytes. If undefined, the whole text
        * must be sent.
        */
       #sent;
-      #hasNews = false;
-      #idleAsks = 0;
+      #hasUnsentText = false;
+      #idlePolls = 0;
       #isRunning = false;
-      /** Ends the wait between two idle requests. */
-      #wake;
-      /** Why no server takes further pieces. */
-      #over;
+      /** The wait between two idle requests. */
+      #sleeper = new Sleeper();
+      /** Why the writer has stopped sending pieces. Undefined while it can continue. */
+      #abortReason;
       #ending;
       constructor(start, messages, repeated, earlier) {
         this.repeated = repeated;
         this.#start = start;
         this.#messages = messages;
-        this.#finished = earlier.finished;
+        this.#finishedText = earlier.finished;
         this.#text = earlier.text;
         this.#bytes = byteLength(earlier.text);
         this.#key = `${groupIdText(messages.group)} ${messages.seqs[0]}`;
-        this.#others = active.get(start.host) ?? /* @__PURE__ */ new Map();
-        active.set(start.host, this.#others);
+        this.#activeWriters = active.get(start.host) ?? /* @__PURE__ */ new Map();
+        active.set(start.host, this.#activeWriters);
         if (earlier.over === void 0) void this.#run();
         else this.#abort(earlier.over);
       }
@@ -16307,7 +16281,7 @@ var init_writer = __esm({
         return this.#messages.seq;
       }
       get text() {
-        return this.#finished + this.#text + this.#half;
+        return this.#finishedText + this.#text + this.#highSurrogate;
       }
       append(text) {
         this.#write(text, false);
@@ -16324,40 +16298,40 @@ var init_writer = __esm({
           })
         );
         this.#start.onEnd?.(this.#ending);
-        this.#wake?.();
+        this.#sleeper.wake();
         return this.#ending;
       }
       #write(piece, replaces) {
-        if (this.#over !== void 0) return;
+        if (this.#abortReason !== void 0) return;
         if (this.#ending !== void 0) throw new TypeError("this message has ended: write its text before end()");
-        if (!this.#take(piece, replaces)) return;
-        this.#hasNews = true;
-        this.#idleAsks = 0;
-        this.#wake?.();
+        if (!this.#applyPiece(piece, replaces)) return;
+        this.#hasUnsentText = true;
+        this.#idlePolls = 0;
+        this.#sleeper.wake();
         void this.#run();
       }
       /** Adds a piece to the text, or replaces the text with it. Returns whether the text that readers see has changed. */
-      #take(piece, replaces) {
+      #applyPiece(piece, replaces) {
         if (typeof piece !== "string") throw new TypeError(`the text of a message must be a string, not ${typeof piece}`);
-        if (replaces && !piece.startsWith(this.#finished)) this.#finished = "";
-        const joined3 = replaces ? piece.slice(this.#finished.length) : this.#half + piece;
+        if (replaces && !piece.startsWith(this.#finishedText)) this.#finishedText = "";
+        const joined3 = replaces ? piece.slice(this.#finishedText.length) : this.#highSurrogate + piece;
         const half = /[\ud800-\udbff]/.test(joined3.slice(-1)) ? joined3.slice(-1) : "";
         const whole2 = joined3.slice(0, joined3.length - half.length);
         const size = byteLength(whole2);
         if (!replaces && size > STREAM_TEXT_MAX) throw tooLarge("the text so far stays, but one piece", STREAM_TEXT_MAX);
         const bytes2 = (replaces ? 0 : this.#bytes) + size;
         const before = this.#text;
-        [this.#text, this.#bytes, this.#half] = [replaces ? whole2 : before + whole2, bytes2, half];
+        [this.#text, this.#bytes, this.#highSurrogate] = [replaces ? whole2 : before + whole2, bytes2, half];
         if (replaces && (before === "" || !whole2.startsWith(before))) this.#sent = void 0;
         return replaces ? whole2 !== before : whole2 !== "";
       }
       #abort(why) {
-        this.#over ??= why;
-        this.#wake?.();
-        this.#aborter.abort(this.#over);
+        this.#abortReason ??= why;
+        this.#sleeper.wake();
+        this.#aborter.abort(this.#abortReason);
       }
       get #isOpen() {
-        return this.#over === void 0 && this.#ending === void 0;
+        return this.#abortReason === void 0 && this.#ending === void 0;
       }
       /**
        * Sends the pieces, one request at a time. Without new text, it keeps asking whether somebody has stopped the
@@ -16366,93 +16340,84 @@ var init_writer = __esm({
       async #run() {
         if (this.#isRunning || !this.#isOpen) return;
         this.#isRunning = true;
-        const older2 = this.#others.get(this.#key);
-        this.#others.set(this.#key, this);
+        const older2 = this.#activeWriters.get(this.#key);
+        this.#activeWriters.set(this.#key, this);
         if (older2 !== void 0) older2.#abort(ending("superseded"));
         const { host } = this.#start;
-        const stopListening = host.on("state", () => this.#wake?.());
+        const stopListening = host.on("state", () => this.#sleeper.wake());
         try {
-          while (this.#isOpen && (this.#hasNews || this.#idleAsks++ < STREAM_IDLE_ASKS)) {
-            if (!this.#hasNews) await this.#idle();
-            if (this.#isOpen && this.#needsNextMessage) await this.#handOver();
+          while (this.#isOpen && (this.#hasUnsentText || this.#idlePolls++ < STREAM_IDLE_ASKS)) {
+            if (!this.#hasUnsentText) await this.#sleeper.sleep(STREAM_ASK_MS - PIECE_INTERVAL_MS);
+            if (this.#isOpen && this.#needsNextMessage) await this.#rollOver();
             await persist(host, (session) => this.#sendPiece(session), this.signal);
-            if (this.#isOpen) await new Promise((resolve) => setTimeout(resolve, PIECE_INTERVAL_MS));
+            if (this.#isOpen) await sleep(PIECE_INTERVAL_MS);
           }
         } catch (thrown) {
           const error = asError(thrown);
           if (this.#isOpen) this.#abort(error.code === Code.TargetNotFound ? ending("stopped") : error);
         }
         stopListening();
-        if (this.#others.get(this.#key) === this) this.#others.delete(this.#key);
+        if (this.#activeWriters.get(this.#key) === this) this.#activeWriters.delete(this.#key);
         this.#isRunning = false;
       }
-      /** The text of the current message, if that is not full. */
+      /** The start of the remaining text that fits into the current message. */
       get #fitting() {
         return this.#bytes > this.#messages.most ? fitting(this.#text, this.#messages.most) : this.#text;
       }
       get #needsNextMessage() {
         const isFull = !isBlank2(this.#text.slice(this.#fitting.length));
-        return isFull || this.#isBetween || this.#handover !== void 0;
+        return isFull || this.#isBetweenMessages || this.#rollover !== void 0;
       }
       /** Finishes the current message, which is full, and begins the next one. Concurrent calls share the work. */
-      #handOver() {
+      #rollOver() {
         const work = async () => {
-          if (!this.#isBetween) {
+          if (!this.#isBetweenMessages) {
             const full = fullPart(this.#text, this.#messages.most);
             await this.#messages.finish(full);
-            this.#isBetween = true;
+            this.#isBetweenMessages = true;
             if (this.#text.startsWith(full)) {
-              this.#finished += full;
+              this.#finishedText += full;
               this.#text = this.#text.slice(full.length);
               this.#bytes = byteLength(this.#text);
             }
           }
           await this.#messages.begin(this.#start.last);
-          [this.#isBetween, this.#sent, this.#hasNews] = [false, void 0, true];
+          [this.#isBetweenMessages, this.#sent, this.#hasUnsentText] = [false, void 0, true];
         };
-        this.#handover ??= work().finally(() => {
-          this.#handover = void 0;
+        this.#rollover ??= work().finally(() => {
+          this.#rollover = void 0;
         });
-        return this.#handover;
-      }
-      #idle() {
-        return new Promise((resolve) => {
-          const timer = setTimeout(resolve, STREAM_ASK_MS - PIECE_INTERVAL_MS);
-          this.#wake = () => {
-            clearTimeout(timer);
-            resolve();
-          };
-        });
+        return this.#rollover;
       }
       async #sendPiece(session) {
         if (!this.#isOpen || this.#needsNextMessage) return;
         const from = this.#sent?.session === session ? this.#sent : { length: 0, bytes: 0 };
         const { group, seq, content } = this.#messages;
-        const isCleared = this.#hasNews && this.#text === "";
+        const isCleared = this.#hasUnsentText && this.#text === "";
         const whole2 = this.#fitting;
         const text = isCleared ? content.text : whole2.slice(from.length);
         const value = create2(AppendPieceSchema, { group, seq: BigInt(seq), offset: from.bytes, text });
-        const hadNews = this.#hasNews;
-        this.#hasNews = false;
+        const hadNews = this.#hasUnsentText;
+        this.#hasUnsentText = false;
         this.#sent = { session, length: whole2.length, bytes: this.#bytes - byteLength(this.#text.slice(whole2.length)) };
         try {
           const { length, streaming } = await session.request({ case: "appendPiece", value }, "appended");
           if (streaming === 3 /* STOPPED */) this.#abort(ending("stopped"));
           else if (streaming === 2 /* FINISHED */ && this.#isOpen) this.#abort(ending("finished"));
-          else if (length < from.bytes) [this.#sent, this.#hasNews] = [void 0, true];
+          else if (length < from.bytes) [this.#sent, this.#hasUnsentText] = [void 0, true];
         } catch (error) {
           this.#sent = void 0;
-          this.#hasNews ||= hadNews;
+          this.#hasUnsentText ||= hadNews;
           throw error;
         }
       }
       async #finish(text) {
-        if (this.#over !== void 0 && isEnding(this.#over)) return;
-        if (text === void 0 && this.#over !== void 0) throw this.#over;
-        if (text !== void 0) this.#take(text, true);
-        this.#half = "";
+        if (this.#abortReason !== void 0 && isEnding(this.#abortReason)) return;
+        if (text === void 0 && this.#abortReason !== void 0) throw this.#abortReason;
+        if (text !== void 0) this.#applyPiece(text, true);
+        this.#highSurrogate = "";
         try {
-          while (this.#needsNextMessage) await this.#handOver();
+          while (this.#needsNextMessage) await this.#rollOver();
           await this.#messages.finish(this.#fitting);
         } catch (thrown) {
           const error = asError(thrown);
@@ -16496,22 +16461,22 @@ var init_growing_texts = __esm({
       missed(head) {
         this.#missedTo = head;
         for (const growing of this.#texts.values()) growing.isDoubted = true;
-        this.look();
+        this.refresh();
       }
       /** Forgets the messages that have ended, and asks for the start of those that are new in the view. */
-      look() {
+      refresh() {
         for (const seq of this.#texts.keys()) if (this.#view.get(seq)?.streaming !== "writing") this.#texts.delete(seq);
         const writing = this.#view.messages.filter(({ streaming }) => streaming === "writing");
-        for (const { seq } of writing.reverse()) this.#follow(seq);
-        for (const [seq, growing] of this.#texts) void this.#ask(seq, growing);
+        for (const { seq } of writing.reverse()) this.#track(seq);
+        for (const [seq, growing] of this.#texts) void this.#fetchText(seq, growing);
       }
       take(piece) {
         const seq = Number(piece.seq);
         const message = this.#view.get(seq);
         if (message?.streaming !== "writing") this.#missedTo = Math.max(this.#missedTo, seq);
-        else if (message.sender === (piece.sender.length === 0 ? "" : userIdText(piece.sender))) this.#add(seq, piece);
+        else if (message.sender === userIdOrEmpty(piece.sender)) this.#add(seq, piece);
       }
-      #follow(seq) {
+      #track(seq) {
         if (!this.#texts.has(seq) && this.#texts.size < GROWING_TEXTS_MAX) {
           const empty = { revision: void 0, text: "", bytes: 0, end: 0, isReplaced: false, isAsking: false };
           this.#texts.set(seq, { ...empty, isDoubted: seq <= this.#missedTo });
@@ -16519,7 +16484,7 @@ var init_growing_texts = __esm({
         return this.#texts.get(seq);
       }
       #add(seq, { revision, offset, text }) {
-        const growing = this.#follow(seq);
+        const growing = this.#track(seq);
         const end2 = offset + byteLength(text);
         if (growing === void 0 || revision < (growing.revision ?? 0n) || end2 > STREAM_TEXT_MAX) return;
         if (revision !== growing.revision) {
@@ -16533,16 +16498,16 @@ var init_growing_texts = __esm({
           growing.isReplaced = false;
           if (!isBehind) this.#view.grow(seq, growing.text);
         }
-        void this.#ask(seq, growing);
+        void this.#fetchText(seq, growing);
       }
-      async #ask(seq, growing) {
+      async #fetchText(seq, growing) {
         const session = this.#session();
         const lacksText = growing.isDoubted || growing.end > growing.bytes;
         if (!lacksText || growing.isAsking || session === void 0 || this.#texts.get(seq) !== growing) return;
         growing.isAsking = true;
         growing.isDoubted = false;
         growing.end = growing.bytes;
-        let pause3 = STREAM_ASK_MS;
+        let pause2 = STREAM_ASK_MS;
         try {
           const value = create2(GetStreamTextSchema, { group: this.#group, seq: BigInt(seq) });
           const whole2 = await session.request({ case: "getStreamText", value }, "streamText");
@@ -16550,12 +16515,12 @@ var init_growing_texts = __esm({
         } catch (thrown) {
           const error = asError(thrown);
           growing.isDoubted ||= error.temporary;
-          pause3 = Math.max(pause3, error.retryAfterMs);
+          pause2 = Math.max(pause2, error.retryAfterMs);
         }
         setTimeout(() => {
           growing.isAsking = false;
-          void this.#ask(seq, growing);
-        }, pause3);
+          void this.#fetchText(seq, growing);
+        }, pause2);
       }
     };
   }
@@ -16588,11 +16553,11 @@ function atOnce(steps) {
   while (step.done !== true) step = steps.next();
   return step.value;
 }
-async function verifyOlder(batch, pause3) {
+async function verifyOlder(batch, pause2) {
   const steps = older(batch);
   let step = steps.next();
   while (step.done !== true) {
-    await pause3();
+    await pause2();
     step = steps.next();
   }
   return step.value;
@@ -16600,8 +16565,8 @@ async function verifyOlder(batch, pause3) {
 function withoutOverwrittenEdits(entries) {
   const latest = new Map(entries.map((entry) => [entry.header.target, entry]));
   return entries.filter((entry) => {
-    const later2 = latest.get(entry.header.target);
-    return later2 === entry || !isOverwritten(entry, later2);
+    const later = latest.get(entry.header.target);
+    return later === entry || !isOverwritten(entry, later);
   });
 }
 var batchOf, broken, STEP, older, chainOf, keptOf2, isShown, Timeline;
@@ -16778,10 +16743,7 @@ __export(expiry_exports, {
 });
 function runIn(owner, ms, run) {
   clearTimeout(timers.get(owner));
-  if (ms === Infinity) return;
-  const timer = setTimeout(run, Math.min(ms, WAIT_MAX_MS));
-  timer.unref?.();
-  timers.set(owner, timer);
+  if (ms !== Infinity) timers.set(owner, backgroundTimeout(run, Math.min(ms, WAIT_MAX_MS)));
 }
 function expireGroup(group, floor, keepFor) {
   const [now, entries] = [group.now(), group.entries()];
@@ -16821,7 +16783,7 @@ async function expireStore(store, db, erase, now = Date.now()) {
       await db.setValue(key, void 0);
     }
   }
-  runIn(store, next - now, () => void store.change((later2, eraseLater) => expireStore(store, later2, eraseLater)));
+  runIn(store, next - now, () => void store.change((later, eraseLater) => expireStore(store, later, eraseLater)));
 }
 async function deleteUntil(db, group, time) {
   for (; ; ) {
@@ -16836,6 +16798,7 @@ var EXPIRY, WAIT_MAX_MS, PAGE2, timers, written;
 var init_expiry = __esm({
   "src/expiry.ts"() {
     "use strict";
+    init_backoff();
     EXPIRY = "expiry ";
     WAIT_MAX_MS = 6e4;
     PAGE2 = 500;
@@ -16849,9 +16812,6 @@ var inbox_exports = {};
 __export(inbox_exports, {
   readInbox: () => readInbox
 });
-function inParts(all2, size) {
-  return Array.from({ length: Math.ceil(all2.length / size) }, (_, at) => all2.slice(at * size, (at + 1) * size));
-}
 function groupsToAsk(conversations) {
   const unread = conversations.filter(hasItems).slice(0, INBOX_GROUPS_MAX);
   const recent = conversations.filter((one) => !hasItems(one)).slice(0, Math.max(0, INBOX_GROUPS - unread.length));
@@ -16874,7 +16834,7 @@ async function itemsOf({ session, threadMarks, mentionMarks, own }, inbox) {
   ];
   const seqs2 = new Set(wanted.flatMap(({ seq, thread }) => [seq, thread ?? seq]));
   const messages = /* @__PURE__ */ new Map();
-  for (const part of inParts([...seqs2], MESSAGES_AT_ONCE)) {
+  for (const part of chunks([...seqs2], MESSAGES_AT_ONCE)) {
     for (const message of await readMessages(session, inbox.group, part)) {
       if (!isHidden2(own.get(group), message.seq)) messages.set(message.seq, message);
     }
@@ -16895,7 +16855,7 @@ async function readInbox(sources) {
   const wanted = groupsToAsk(sources.conversations.list);
   const areEmpty = await Promise.all(wanted.map((one) => !hasItems(one) && sources.isEmpty(one.group)));
   const asked = wanted.filter((_, at) => !areEmpty[at]).map(({ group }) => group);
-  for (const groups of inParts(asked, INBOX_GROUPS)) {
+  for (const groups of chunks(asked, INBOX_GROUPS)) {
     const value = create2(GetInboxSchema, { groups: groups.map(groupIdBytes) });
     const answer = await sources.session.request({ case: "getInbox", value }, "inbox");
     unknown.push(...answer.unknown.map(groupIdText));
@@ -16907,7 +16867,7 @@ async function readInbox(sources) {
         if (asError(error).temporary) unknown.push(groupIdText(inbox.group));
       }
     };
-    for (const part of inParts(answer.groups, PARALLEL_GROUPS2)) await Promise.all(part.map(read2));
+    for (const part of chunks(answer.groups, PARALLEL_GROUPS2)) await Promise.all(part.map(read2));
   }
   const timeOf2 = ({ message, first }) => (message ?? first)?.time ?? 0;
   return { items: items.sort((a, b) => timeOf2(b) - timeOf2(a) || b.seq - a.seq), unknown };
@@ -16917,6 +16877,7 @@ var init_inbox = __esm({
   "src/inbox.ts"() {
     "use strict";
     init_esm();
+    init_collections();
     init_errors();
     init_threads_pb();
     init_ids();
@@ -16989,7 +16950,7 @@ var init_rules = __esm({
 // src/incoming/streamed.ts
 async function withEndedMessages(session, group, entries) {
   const read2 = async (edit) => {
-    const value = create2(GetMessagesSchema, { group: groupIdBytes(group), seqs: [edit.header.target] });
+    const value = { group: groupIdBytes(group), seqs: [edit.header.target] };
     const found = await session.request({ case: "getMessages", value }, "messages");
     const recalls = found.changes.map(readEntry).filter(({ kind }) => kind === "recall");
     const view = new View();
@@ -17006,9 +16967,7 @@ var endedMessages;
 var init_streamed = __esm({
   "src/incoming/streamed.ts"() {
     "use strict";
-    init_esm();
     init_entry();
-    init_client_pb();
     init_ids();
     init_view();
     endedMessages = /* @__PURE__ */ new WeakMap();
@@ -17135,8 +17094,8 @@ var init_message3 = __esm({
         const seq = this.#options.ownIds.get(hex(clientMsgId));
         if (seq !== void 0) return { seq, repeated: true };
         const { text = "", action = false, mentions = [], replyTo, thread = this.message.thread } = post;
-        const send2 = sendOf(this.#group, { ...extrasOf(post), text, action, mentions, replyTo, thread, clientMsgId });
-        return this.#inOrder(() => this.#send(send2), { seq: void 0, repeated: false });
+        const send = sendOf(this.#group, { ...extrasOf(post), text, action, mentions, replyTo, thread, clientMsgId });
+        return this.#inOrder(() => this.#send(send), { seq: void 0, repeated: false });
       }
       async #send(value, hasNewId = false) {
         try {
@@ -17261,10 +17220,10 @@ var init_positions = __esm({
     STORE_PREFIX = "position ";
     isPosition = (value) => Number.isSafeInteger(value?.seq) && /^\d+ ([0-9a-f]{64})? ([0-9a-f]{16})?$/.test(`${value?.seq} ${value?.chain} ${value?.hlc}`);
     SavedPositions = class _SavedPositions {
-      #place;
+      #storage;
       #known = /* @__PURE__ */ new Map();
       constructor(place) {
-        this.#place = place;
+        this.#storage = place;
       }
       /**
        * Loads the saved positions. If the options have neither `positions` nor `store`, positions are kept only in memory.
@@ -17289,7 +17248,7 @@ var init_positions = __esm({
       async save(group, position) {
         const known = this.#known.get(group);
         if (known?.seq === position.seq && known.chain === position.chain) return;
-        await this.#place?.save(group, position);
+        await this.#storage?.save(group, position);
         this.#known.set(group, position);
       }
     };
@@ -17318,14 +17277,14 @@ var init_reader = __esm({
       /**
        * The id of the user's self group. A saved position for it marks that the first run with `start: "now"` is complete.
        */
-      #marker;
+      #selfGroup;
       #groups = /* @__PURE__ */ new Map();
-      #due = { waiting: /* @__PURE__ */ new Set(), free: INCOMING_AHEAD };
+      #dueLane = { waiting: /* @__PURE__ */ new Set(), free: INCOMING_AHEAD };
       /**
        * The queue for groups whose fetch has failed or that have no head. However many they are, they take no fetch slots
        * from the other groups.
        */
-      #doubtful = { waiting: /* @__PURE__ */ new Set(), free: 1 };
+      #retryLane = { waiting: /* @__PURE__ */ new Set(), free: 1 };
       #turns = [];
       /**
        * The groups to look up in the user's list of groups, with the number of attempts so far. The list shows a join only
@@ -17341,8 +17300,8 @@ var init_reader = __esm({
       constructor(session, options) {
         this.session = session;
         this.#options = options;
-        this.#marker = groupIdText(selfGroupBytes(session.welcome.user));
-        void this.#list();
+        this.#selfGroup = groupIdText(selfGroupBytes(session.welcome.user));
+        void this.#readGroupList();
       }
       get #isActive() {
         return !this.#isClosed && this.#failure === void 0 && this.session.alive;
@@ -17367,7 +17326,7 @@ var init_reader = __esm({
         }
         group.isBusy = false;
         group.failures = 0;
-        if (isBehind) this.#queue(group, this.#due);
+        if (isBehind) this.#queue(group, this.#dueLane);
       }
       /**
        * Queues a page's group again, because the loop has left the page unfinished, or the page was from an earlier
@@ -17376,20 +17335,20 @@ var init_reader = __esm({
       readAgain({ group }) {
         group.isBusy = false;
         const current2 = this.#groups.get(group.id);
-        if (current2 !== void 0) this.#queue(current2, this.#due);
+        if (current2 !== void 0) this.#queue(current2, this.#dueLane);
       }
       heard(id, seq) {
-        if (id === this.#marker) return;
+        if (id === this.#selfGroup) return;
         const group = this.#groups.get(id);
         if (group === void 0 || seq === void 0) {
           this.#lookUp(id, 0);
           return;
         }
         group.newest = Math.max(group.newest, seq);
-        if (seq > this.#position(group).seq) this.#queue(group, this.#due);
+        if (seq > this.#position(group).seq) this.#queue(group, this.#dueLane);
       }
       pushed(id, body) {
-        if (body.case === "accessLost") this.#lose(id, FolkmootError.of(body.value.code));
+        if (body.case === "accessLost") this.#loseAccess(id, FolkmootError.of(body.value.code));
         if (body.case === "deliver") this.heard(id, Number(body.value.covers?.to) || void 0);
         if (body.case === "bump" || body.case === "gap" || body.case === "activated") {
           this.heard(id, Number(body.value.head?.seq) || void 0);
@@ -17402,7 +17361,7 @@ var init_reader = __esm({
         await this.#saving?.catch(() => {
         });
       }
-      #lose(id, why) {
+      #loseAccess(id, why) {
         if (id === this.#options.only) this.#fail(why);
         this.#drop(id);
       }
@@ -17430,11 +17389,11 @@ var init_reader = __esm({
       #position({ id, origin = 0 }) {
         return resumeAt(origin, this.#options.positions.get(id));
       }
-      #lookUp(id, attempt2) {
-        this.#lookups.set(id, attempt2);
-        void this.#list();
+      #lookUp(id, attempt) {
+        this.#lookups.set(id, attempt);
+        void this.#readGroupList();
       }
-      async #list() {
+      async #readGroupList() {
         if (this.#isListing) return;
         this.#isListing = true;
         try {
@@ -17453,53 +17412,53 @@ var init_reader = __esm({
           const summaries = pages.flatMap(({ groups }) => groups);
           const listed = new Set(summaries.map(({ group }) => groupIdText(group)));
           for (const id of this.#groups.keys()) if (!listed.has(id)) this.#drop(id);
-          await this.#follow(summaries);
+          await this.#trackGroups(summaries);
         } else {
           this.#lookups.set(this.#options.only, 0);
         }
         this.#later(INCOMING_LIST_MS, () => {
           this.#needsList = true;
-          void this.#list();
+          void this.#readGroupList();
         });
       }
       async #listNamed() {
         const asked = [...this.#lookups].slice(0, NAMED_GROUPS);
         for (const [id] of asked) this.#lookups.delete(id);
-        await this.#follow((await this.#listPage({ groups: asked.map(([id]) => groupIdBytes(id)) })).groups);
-        for (const [id, attempt2] of asked) {
+        await this.#trackGroups((await this.#listPage({ groups: asked.map(([id]) => groupIdBytes(id)) })).groups);
+        for (const [id, attempt] of asked) {
           if (this.#groups.has(id)) continue;
-          if (id === this.#options.only) await this.#repeat(() => this.#history(id, 0, 1));
-          if (attempt2 < FETCH_TRIES)
-            this.#later(retryPause(this.#options.host, attempt2), () => this.#lookUp(id, attempt2 + 1));
+          if (id === this.#options.only) await this.#withRetries(() => this.#history(id, 0, 1));
+          if (attempt < FETCH_TRIES)
+            this.#later(retryPause(this.#options.host, attempt), () => this.#lookUp(id, attempt + 1));
         }
       }
       #listPage(wanted) {
-        return this.#repeat(() => this.session.request({ case: "listGroups", value: wanted }, "groups"));
+        return this.#withRetries(() => this.session.request({ case: "listGroups", value: wanted }, "groups"));
       }
-      async #repeat(request) {
-        for (let attempt2 = 0; ; attempt2++) {
+      async #withRetries(request) {
+        for (let attempt = 0; ; attempt++) {
           try {
             return await request();
           } catch (thrown) {
             const error = asError(thrown);
             if (!this.#isActive || !canSucceedLater(error)) throw error;
             this.#options.host.report(error);
-            await new Promise((resolve) => this.#later(retryPause(this.#options.host, attempt2, error), resolve));
+            await new Promise((resolve) => this.#later(retryPause(this.#options.host, attempt, error), resolve));
           }
         }
       }
-      async #follow(summaries) {
+      async #trackGroups(summaries) {
         const { only, start } = this.#options;
         if (this.#isClosed) return;
         const listed = /* @__PURE__ */ new Map();
         for (const summary of summaries) {
           const id = groupIdText(summary.group);
           if (!summary.listed) this.#drop(id);
-          else if (id !== this.#marker && id === (only ?? id)) listed.set(id, summary);
+          else if (id !== this.#selfGroup && id === (only ?? id)) listed.set(id, summary);
         }
         if (this.#groups.size + [...listed.keys()].filter((id) => !this.#groups.has(id)).length > INCOMING_GROUPS_MAX) {
           const help = `a session hears of at most ${INCOMING_GROUPS_MAX} groups: leave finished ones, or receive messages with hooks`;
-          throw new FolkmootError(Code.TooLarge, "too_large", help, false);
+          throw refusalError(Code.TooLarge, help);
         }
         if (start === "now") {
           this.#saving = this.#saveHeads(listed);
@@ -17510,7 +17469,7 @@ var init_reader = __esm({
           this.#groups.set(id, group);
           group.origin = joined3 === void 0 && start !== "history" ? void 0 : originOf(start, Number(joined3));
           group.newest = Math.max(group.newest, Number(head?.seq ?? 0));
-          if (isDue(this.#position(group), head)) this.#queue(group, head === void 0 ? this.#doubtful : this.#due);
+          if (isDue(this.#position(group), head)) this.#queue(group, head === void 0 ? this.#retryLane : this.#dueLane);
         }
       }
       /**
@@ -17519,12 +17478,12 @@ var init_reader = __esm({
        */
       async #saveHeads(listed) {
         const { only, positions } = this.#options;
-        if (positions.get(only ?? this.#marker) !== void 0) return;
+        if (positions.get(only ?? this.#selfGroup) !== void 0) return;
         for (const [id, { head, joined: joined3 = 0 }] of listed) {
           const position = advance(BEGINNING, head ?? { seq: joined3, hlc: this.session.stamp });
           if (positions.get(id) === void 0) await positions.save(id, position);
         }
-        if (only === void 0) await positions.save(this.#marker, BEGINNING);
+        if (only === void 0) await positions.save(this.#selfGroup, BEGINNING);
       }
       #queue(group, lane) {
         if (!group.isBusy && !this.#options.taken.has(group.id)) lane.waiting.add(group);
@@ -17533,15 +17492,15 @@ var init_reader = __esm({
       #retry(group, error) {
         this.#later(retryPause(this.#options.host, group.failures++, error), () => {
           group.isBusy = false;
-          this.#queue(group, this.#doubtful);
+          this.#queue(group, this.#retryLane);
         });
       }
       #fetchMore() {
-        for (const lane of [this.#doubtful, this.#due]) {
+        for (const lane of [this.#retryLane, this.#dueLane]) {
           for (const group of lane.waiting) {
             if (!this.#isActive || lane.free === 0 || this.#turns.length >= INCOMING_AHEAD) break;
-            this.#due.waiting.delete(group);
-            this.#doubtful.waiting.delete(group);
+            this.#dueLane.waiting.delete(group);
+            this.#retryLane.waiting.delete(group);
             if (!group.isLost) void this.#fetch(group, lane);
           }
         }
@@ -17564,7 +17523,7 @@ var init_reader = __esm({
       }
       #fetchFailed(group, error) {
         if (isRefusal(error)) {
-          this.#lose(group.id, error);
+          this.#loseAccess(group.id, error);
           return;
         }
         const text = `cannot read the new messages of ${group.id} for now: ${error.message}`;
@@ -17618,7 +17577,7 @@ var incoming_exports = {};
 __export(incoming_exports, {
   readIncoming: () => readIncoming
 });
-function warn({ group, reason }) {
+function warnOfGap({ group, reason }) {
   const what = reason === "expired" ? "has deleted old entries" : "was restored from a backup";
   console.warn(`Folkmoot: the group ${group} ${what}, so incoming() may have missed messages`);
 }
@@ -17641,7 +17600,7 @@ function checkStream({ options, streams }, start, only) {
     );
   }
 }
-async function* readIncoming(host, { start = "joined", onGap = warn, signal, concurrency = 1 }, only) {
+async function* readIncoming(host, { start = "joined", onGap = warnOfGap, signal, concurrency = 1 }, only) {
   checkStream(host, start, only);
   if (!Number.isInteger(concurrency) || concurrency < 1 || concurrency > INCOMING_CONCURRENCY_MAX) {
     throw new TypeError(`\`concurrency\` must be 1 to ${INCOMING_CONCURRENCY_MAX}`);
@@ -17653,9 +17612,8 @@ async function* readIncoming(host, { start = "joined", onGap = warn, signal, con
   const offers = [];
   let failure;
   let hasEnded = false;
-  let resume = () => {
-  };
-  const wake = () => resume();
+  const sleeper = new Sleeper();
+  const wake = () => sleeper.wake();
   const isOver = () => hasEnded || failure !== void 0 || signal?.aborted === true || host.stopped() !== void 0;
   const holdsUpOthers = () => only === void 0 && !isOver() && (offers.length > 1 || reader?.hasTurn === true || !reader?.session.alive);
   async function deliver(turn, saved) {
@@ -17710,9 +17668,7 @@ async function* readIncoming(host, { start = "joined", onGap = warn, signal, con
       }
       const turn = tasks.size < concurrency ? reader?.take() : void 0;
       if (turn === void 0 || reader === void 0 || positions === void 0) {
-        await new Promise((resolve) => {
-          resume = resolve;
-        });
+        await sleeper.sleep();
         continue;
       }
       const task = work(turn, reader, positions).catch((error) => {
@@ -17737,6 +17693,7 @@ async function* readIncoming(host, { start = "joined", onGap = warn, signal, con
 var init_incoming = __esm({
   "src/incoming.ts"() {
     "use strict";
+    init_backoff();
     init_ids();
     init_message3();
     init_positions();
@@ -17840,9 +17797,6 @@ var Background = class {
     const leaving = this.#leaving = { end: Date.now() + BACKGROUND_MS, timer: setTimeout(() => this.#sleep(), BACKGROUND_MS) };
     void this.#hooks.flush().then(() => this.#leaving === leaving && this.#sleep());
   }
-  flush() {
-    return this.#hooks.flush();
-  }
   /** Falls asleep if the time for the last requests is over. */
   checkTime() {
     if (this.#leaving !== void 0 && Date.now() >= this.#leaving.end) this.#sleep();
@@ -17865,6 +17819,7 @@ init_backoff();
 init_summary();
 
 // src/carriers.ts
+init_utils();
 init_errors();
 init_limits();
 var CLOSE = 2147483648;
@@ -17890,7 +17845,7 @@ var ByteSocket = class {
     this.onopen?.(void 0);
   }
   receive(chunk) {
-    let bytes2 = this.#rest.length === 0 ? chunk : concat([this.#rest, chunk]);
+    let bytes2 = this.#rest.length === 0 ? chunk : concatBytes(this.#rest, chunk);
     while (!this.#ended && bytes2.length >= 4) {
       const view = new DataView(bytes2.buffer, bytes2.byteOffset);
       const size = view.getUint32(0);
@@ -17907,12 +17862,13 @@ var ByteSocket = class {
   message(message) {
     this.onmessage?.({ data: message.buffer });
   }
-  async receiveAll(stream) {
+  async receiveAll(stream, afterChunk) {
     const reader = stream.getReader();
     for (; ; ) {
       const { value, done: done2 } = await reader.read();
       if (done2 || this.#ended) return;
       this.receive(value);
+      afterChunk?.();
     }
   }
   end(code, reason) {
@@ -17931,21 +17887,13 @@ var ByteSocket = class {
     this.end(1e3, "");
   }
 };
-function concat(parts) {
-  const all2 = new Uint8Array(parts.reduce((sum, part) => sum + part.length, 0));
-  let at = 0;
-  for (const part of parts) {
-    all2.set(part, at);
-    at += part.length;
-  }
-  return all2;
-}
+var httpUrl = (webSocketUrl, path) => webSocketUrl.replace(/^ws/, "http").replace(/\/v1\/ws$/, path);
 var WebTransportSocket = class extends ByteSocket {
   #transport;
   #writer;
-  constructor(transport) {
+  constructor(url) {
     super();
-    this.#transport = transport;
+    this.#transport = new WebTransport(httpUrl(url, "/v1/wt"));
   }
   async run() {
     await this.#transport.ready;
@@ -17978,7 +17926,7 @@ var HttpSocket = class extends ByteSocket {
   #sending = false;
   constructor(url) {
     super();
-    this.#url = url;
+    this.#url = httpUrl(url, "/v1/stream");
   }
   async run() {
     const held = new AbortController();
@@ -17987,13 +17935,7 @@ var HttpSocket = class extends ByteSocket {
     const timer = setTimeout(stop, HTTP_STREAM_MS);
     try {
       const response = await this.#fetch("", { method: "POST", signal: held.signal });
-      const reader = response.body.getReader();
-      for (; ; ) {
-        const { value, done: done2 } = await reader.read();
-        if (done2 || this.ended) return;
-        this.receive(value);
-        if (this.#session !== void 0) clearTimeout(timer);
-      }
+      return await this.receiveAll(response.body, () => this.#session !== void 0 && clearTimeout(timer));
     } catch (error) {
       if (this.#session !== void 0 || !held.signal.aborted || this.ended) throw error;
     } finally {
@@ -18030,7 +17972,7 @@ var HttpSocket = class extends ByteSocket {
       while (this.#queue.length > 0) {
         let [count, size] = [1, this.#queue[0]?.length ?? 0];
         while (count < this.#queue.length && (size += this.#queue[count]?.length ?? 0) <= FRAME_MAX) count++;
-        const body = concat(this.#queue.splice(0, count));
+        const body = concatBytes(...this.#queue.splice(0, count));
         await this.#fetch(`/${this.#session}`, { method: "POST", body, keepalive: size < 1e4 });
       }
     } catch (error) {
@@ -18043,28 +17985,13 @@ var HttpSocket = class extends ByteSocket {
     this.#abort.abort();
   }
 };
-function carrierSocket(carrier, WebSocket) {
-  const at = (url, path) => url.replace(/^ws/, "http").replace(/\/v1\/ws$/, path);
-  switch (carrier) {
-    case "websocket":
-      return WebSocket;
-    case "webtransport":
-      return "WebTransport" in globalThis ? class extends WebTransportSocket {
-        constructor(url) {
-          super(new WebTransport(at(url, "/v1/wt")));
-        }
-      } : void 0;
-    case "http":
-      return class extends HttpSocket {
-        constructor(url) {
-          super(at(url, "/v1/stream"));
-        }
-      };
-  }
-}
 async function carrierSockets(carriers, webSocket) {
-  const WebSocket = carriers.includes("websocket") ? await webSocket() : void 0;
-  const sockets = carriers.flatMap((carrier) => carrierSocket(carrier, WebSocket) ?? []);
+  const available = {
+    websocket: carriers.includes("websocket") ? await webSocket() : void 0,
+    webtransport: "WebTransport" in globalThis ? WebTransportSocket : void 0,
+    http: HttpSocket
+  };
+  const sockets = carriers.flatMap((carrier) => available[carrier] ?? []);
   if (sockets.length > 0) return sockets;
   throw new FolkmootError(LocalCode.Closed, "no_carrier", `this platform has none of the carriers ${carriers.join(", ")}`, false);
 }
@@ -18076,6 +18003,7 @@ init_limits();
 
 // src/outbox.ts
 init_backoff();
+init_collections();
 init_errors();
 init_ids();
 init_limits();
@@ -18086,7 +18014,7 @@ init_errors();
 init_limits();
 init_outbox_records();
 init_files();
-function outcome() {
+function newResult() {
   let resolve;
   let reject;
   const done2 = new Promise((yes, no) => [resolve, reject] = [yes, no]);
@@ -18094,7 +18022,7 @@ function outcome() {
   });
   return { done: done2, resolve, reject };
 }
-var endedKey = ({ id, order }) => `${id} ${order}`;
+var recordKey = ({ id, order }) => `${id} ${order}`;
 var isUnanswered = ({ record, state }) => record.kind === "message" && state === "sending" && record.clientMsgId !== void 0 && !record.isAccepted;
 var OutboxItems = class {
   session;
@@ -18111,7 +18039,7 @@ var OutboxItems = class {
    */
   #ended = /* @__PURE__ */ new Set();
   /** The results that wait for the answer to an earlier message, by group and in the order of writing. */
-  #held = /* @__PURE__ */ new Map();
+  #heldResults = /* @__PURE__ */ new Map();
   #channel;
   #nextKey = 1;
   #lastOrder = 0;
@@ -18124,7 +18052,7 @@ var OutboxItems = class {
     const name = this.store?.channel;
     if (name === void 0 || this.#channel || this.isClosed || !("BroadcastChannel" in globalThis)) return;
     this.#channel = new BroadcastChannel(`${name} outbox`);
-    this.#channel.onmessage = ({ data }) => this.#hear(decode(data));
+    this.#channel.onmessage = ({ data }) => this.#onNote(decode(data));
   }
   of(group) {
     return this.#groups.get(group) ?? [];
@@ -18207,8 +18135,9 @@ var OutboxItems = class {
       state: "sending",
       seq: void 0,
       isHeldUp: false,
+      unrefusedAttempts: 0,
       isKept: isOwn && record.files !== void 0 ? void 0 : true,
-      ...outcome()
+      ...newResult()
     };
     const content = record.kind === "message" && { ...record, data: dataFromWire(record.data ?? ""), error: void 0 };
     return Object.assign({}, content, item, { delayedBy: void 0 });
@@ -18249,14 +18178,14 @@ var OutboxItems = class {
     if (this.waiting.get(item.record.id) !== item) return;
     const record = { ...item.record, ...change, version: item.record.version + 1 };
     const written2 = this.store?.keepUnsent(record);
-    this.#show(item, record);
+    this.#applyRecord(item, record);
     if (written2 === void 0) return;
     await written2;
     item.isStored = this.store?.problem === void 0;
     const isChecked = item.checkedIn?.alive === true && this.closed === void 0;
     this.tell({ record, isStored: item.isStored, isChecked });
   }
-  /** Takes an item out of the outbox of all tabs. */
+  /** Takes an item out of the outbox of all tabs. `isHeard` means that the other tabs already know. */
   end(item, result2, isHeard = false) {
     const { record } = item;
     if (this.waiting.get(record.id) !== item) return;
@@ -18283,19 +18212,19 @@ var OutboxItems = class {
     const isCancelled = typeof result2 !== "number" && result2.code === LocalCode.Closed;
     if (record.kind !== "message" || record.clientMsgId === void 0 || isCancelled) settle();
     else {
-      const held = [...this.#held.get(record.group) ?? [], { record, settle }];
+      const held = [...this.#heldResults.get(record.group) ?? [], { record, settle }];
       held.sort((one, other) => inOrder(one.record, other.record));
-      this.#held.set(record.group, held);
+      this.#heldResults.set(record.group, held);
     }
-    this.#release(record.group);
+    this.#releaseResults(record.group);
   }
   /** Settles the held results that no unanswered message precedes. */
-  #release(group) {
-    const held = this.#held.get(group);
+  #releaseResults(group) {
+    const held = this.#heldResults.get(group);
     if (held === void 0) return;
     const first = this.of(group).find(isUnanswered)?.record;
     while (held[0] !== void 0 && (first === void 0 || inOrder(held[0].record, first) < 0)) held.shift()?.settle();
-    if (held.length === 0) this.#held.delete(group);
+    if (held.length === 0) this.#heldResults.delete(group);
   }
   /**
    * Reloads the record of `only`, or all records, from the store. The store shows the changes of other tabs whose notes
@@ -18305,7 +18234,7 @@ var OutboxItems = class {
     const { store } = this;
     if (store === void 0) return;
     const missing = new Set((only ? [only] : [...this.waiting.values()]).filter(({ isStored }) => isStored));
-    for (const record of await store.unsent(only?.record.id)) missing.delete(this.#take(record, true));
+    for (const record of await store.unsent(only?.record.id)) missing.delete(this.#adopt(record, true));
     if (store.problem !== void 0 || this.closed !== void 0) return;
     for (const item of missing)
       this.end(
@@ -18314,13 +18243,14 @@ var OutboxItems = class {
         true
       );
   }
+  /** Broadcasts a note to the other tabs. */
   tell(note) {
     this.#channel?.postMessage(encode(note));
   }
-  #hear(note) {
+  #onNote(note) {
     if (this.closed !== void 0) return;
     const { record, result: result2, isStored = false, isChecked = false } = note;
-    const item = this.#take(record, isStored);
+    const item = this.#adopt(record, isStored);
     if (item !== void 0 && result2 !== void 0)
       this.end(item, typeof result2 === "number" ? result2 : errorOf(result2), true);
     else if (item !== void 0) {
@@ -18331,8 +18261,8 @@ var OutboxItems = class {
     this.kick(record.group);
   }
   /** Adopts a record from the store or another tab, unless this tab has a newer version or knows that it has ended. */
-  #take(record, isStored) {
-    if (this.closed !== void 0 || this.#ended.has(endedKey(record))) return void 0;
+  #adopt(record, isStored) {
+    if (this.closed !== void 0 || this.#ended.has(recordKey(record))) return void 0;
     const known = this.waiting.get(record.id);
     if (known === void 0 && !this.#hooks.serves(record.group)) return void 0;
     const item = known ?? this.itemOf(record, false);
@@ -18340,11 +18270,11 @@ var OutboxItems = class {
     if (known !== void 0 && record.version <= known.record.version) return item;
     this.store?.holdUnsent(record);
     if (known === void 0) this.insert(item);
-    if (this.waiting.has(record.id)) this.#show(item, record);
+    if (this.waiting.has(record.id)) this.#applyRecord(item, record);
     return item;
   }
   /** Gives an item the state of its record. */
-  #show(item, record) {
+  #applyRecord(item, record) {
     const { clientMsgId, delayedBy, error, isAccepted, order, group } = record;
     const asksAgain = record !== item.record && item.record.isAccepted && item.state === "sending";
     const hasMoved = order !== item.record.order;
@@ -18356,16 +18286,16 @@ var OutboxItems = class {
     }
     if (hasMoved) this.#groups.get(group)?.sort((one, other) => inOrder(one.record, other.record));
     if (error === void 0) {
-      if (item.state === "failed") Object.assign(item, outcome(), { became: void 0 });
+      if (item.state === "failed") Object.assign(item, newResult(), { became: void 0 });
       Object.assign(item, { state: isAccepted && !asksAgain ? "accepted" : "sending", error: void 0 });
     } else if (item.state !== "failed") this.fail(item, errorOf(error));
-    this.#release(group);
+    this.#releaseResults(group);
     this.changed(item);
   }
   /** Removes a record from memory and from the store. If there is a `result`, tells it to the other tabs. */
   #forget(record, result2) {
     this.waiting.delete(record.id);
-    this.#ended.add(endedKey(record));
+    this.#ended.add(recordKey(record));
     if (this.#ended.size > OUTBOX_MAX) this.#ended.delete(this.#ended.values().next().value);
     const deleted = this.store?.deleteUnsent(record.id);
     if (record.files !== void 0 && this.store !== void 0) void deleteFiles(this.store, record.id);
@@ -18400,7 +18330,7 @@ var Preparation = class {
   /** Begins, continues or ends the work for an item, as its state demands. */
   follow(item) {
     const job = this.#jobs.get(item);
-    if (!this.#isWanted(item)) {
+    if (!this.#needsPreparation(item)) {
       if (job !== void 0) this.#stop(item);
     } else if (job === void 0) this.#claim(item);
     else if (job.state === "idle" && item.state === "sending" && !this.#isClosed) void this.#run(item, job);
@@ -18415,7 +18345,7 @@ var Preparation = class {
     this.#isClosed = true;
     for (const item of [...this.#jobs.keys()]) this.#stop(item);
   }
-  #isWanted(item) {
+  #needsPreparation(item) {
     return this.#host.waiting.get(item.record.id) === item && isUnprepared(item.record);
   }
   #stop(item) {
@@ -18429,7 +18359,7 @@ var Preparation = class {
   #claim(item) {
     const { store } = this.#host;
     const { id, unfinished } = item.record;
-    if (item.sources !== void 0 && item.kept === void 0) item.kept = this.#keep(item, item.sources);
+    if (item.sources !== void 0 && item.kept === void 0) item.kept = this.#storeFiles(item, item.sources);
     const locks2 = store?.channel === void 0 ? void 0 : globalThis.navigator?.locks;
     const mayTakeOver = (locks2 !== void 0 || item.isLeftOver) && (unfinished === void 0 || this.finisher);
     if (this.#isClosed) this.#stop(item);
@@ -18447,7 +18377,7 @@ var Preparation = class {
     held.catch(() => signal.aborted ? void 0 : hold());
   }
   /** Stores the files of a new message, and after them the previews of its videos. */
-  async #keep(item, sources) {
+  async #storeFiles(item, sources) {
     const { store, waiting } = this.#host;
     const all2 = [...waiting.values()].filter((one) => one.isKept !== false).flatMap(({ record }) => record.files ?? []);
     const fits = all2.reduce((sum, { size }) => sum + size, 0) <= KEPT_FILES_BYTES;
@@ -18495,7 +18425,7 @@ var Preparation = class {
   async #upload(item, isCurrent) {
     const { group, files = [] } = item.record;
     const known = item.uploads ?? await Promise.all(item.sources ?? []);
-    const stored = known.length > 0 ? [] : await this.#read(item);
+    const stored = known.length > 0 ? [] : await this.#readFiles(item);
     if (!isCurrent()) return;
     const uploads = files.map(({ name, type, about, begun }, at) => {
       const before = known[at];
@@ -18518,7 +18448,7 @@ var Preparation = class {
     await this.#host.update(item, { attachments: [...given, ...uploaded], files: void 0 });
   }
   /** Throws `file_lost` unless the store has all files of the item. */
-  async #read({ record: { id, files = [] } }) {
+  async #readFiles({ record: { id, files = [] } }) {
     const { store } = this.#host;
     const stored = store === void 0 ? [] : await readFiles(store, id, 2 * files.length);
     const lost = files.find((_, at) => stored[at] === void 0);
@@ -18545,15 +18475,20 @@ var OTHER_HISTORY = closedError("the server has another history of this group");
 function unlessOtherHistory(error) {
   if (error.message !== OTHER_HISTORY.message) throw error;
 }
-var mayBePaid = () => new FolkmootError(LocalCode.OutcomeUnknown, "outcome_unknown", "the red packet may have been sent and paid", false);
+var outcomeUnknown = (record) => {
+  const message = isPacket(record) ? "the red packet may have been sent and paid" : "a bot may have received the command";
+  return new FolkmootError(LocalCode.OutcomeUnknown, "outcome_unknown", message, false);
+};
 var isPacket = (record) => record.kind === "message" && record.packet !== void 0;
+var mayBeCommand = (record) => record.kind === "message" && record.text.startsWith("/");
+var isRefusedByHome = (code) => code >= 300 && code < 500;
 var cancelId = (clientMsgId) => `${CHANGE}cancel ${clientMsgIdText(clientMsgId)}`;
 var isWatch = (record) => record.kind === "cancel" && record.seq === 0;
 var makesEntry = ({ kind }) => ["message", "edit", "recall", "cancel", "join", "leave"].includes(kind);
 var isReady = ({ record, state, isHeldUp }) => state === "sending" && !isHeldUp && !isUnprepared(record);
 var canShareRound = (item) => {
   const { record, clientMsgId } = item;
-  return record.kind === "message" && isReady(item) && clientMsgId === void 0 && !record.text.startsWith("/") && record.packet === void 0;
+  return record.kind === "message" && isReady(item) && clientMsgId === void 0 && !mayBeCommand(record) && !isPacket(record);
 };
 var Outbox = class extends OutboxItems {
   #hooks;
@@ -18565,8 +18500,8 @@ var Outbox = class extends OutboxItems {
   /** By group and kind. A kind that the server puts off holds up no other. */
   #pauses = /* @__PURE__ */ new Map();
   #failures = /* @__PURE__ */ new Map();
-  /** The ids of the messages that this tab has cancelled before it knew of an attempt. Another tab may be making one. */
-  #cancelled = /* @__PURE__ */ new Set();
+  /** The messages that this tab has cancelled, by `recordKey`, each with the ids of its watches. Another tab may make a further attempt. */
+  #cancelled = /* @__PURE__ */ new Map();
   /** Wake the calls of `flush`. */
   #flushes = [];
   #isLoading = false;
@@ -18621,7 +18556,7 @@ var Outbox = class extends OutboxItems {
       this.#enter(item);
       return;
     }
-    const clientMsgId = code >= 300 && code < 500 ? void 0 : item.clientMsgId;
+    const clientMsgId = isRefusedByHome(code) ? void 0 : item.clientMsgId;
     void this.update(item, { clientMsgId, error: void 0, isAccepted: false });
     this.kick(item.record.group);
   }
@@ -18640,15 +18575,15 @@ var Outbox = class extends OutboxItems {
     const { id, group, isAccepted } = item.record;
     if (this.waiting.get(id) !== item || isAccepted && item.state !== "failed") return false;
     if (item.delayedBy !== void 0) this.#pause(`${group} message`, group, 0);
-    if (isPacket(item.record) && this.#mayArrive(item)) {
-      this.end(item, mayBePaid());
-      return false;
+    if (!isPacket(item.record)) {
+      remember(this.#cancelled, recordKey(item.record), /* @__PURE__ */ new Set(), OUTBOX_MAX);
+      this.#watchCancelled(item.record);
     }
-    if (this.#cancelled.size >= OUTBOX_MAX) this.#cancelled.clear();
-    this.#cancelled.add(id);
-    this.#watchCancelled(item.record);
-    this.end(item, closedError("the message was cancelled"));
-    return true;
+    const isUncertain = (isPacket(item.record) || mayBeCommand(item.record)) && this.#mayArrive(item);
+    const error = isUncertain ? outcomeUnknown(item.record) : closedError("the message was cancelled");
+    if (isUncertain) item.error = error;
+    this.end(item, error);
+    return !isUncertain;
   }
   /** A message of this user is in the log. */
   committed(group, clientMsgId, seq, anchor) {
@@ -18709,7 +18644,7 @@ var Outbox = class extends OutboxItems {
       if (!item.isStored && this.store?.problem !== void 0 && this.waits(item)) this.tell({ record });
       if (!isWatch(record) || Date.now() - record.time < CANCELLED_WATCH_MS) continue;
       const endWatch = () => session.alive && isWatch(item.record) && this.end(item, 0);
-      setTimeout(endWatch, CANCELLED_LAST_LOOK_MS).unref?.();
+      backgroundTimeout(endWatch, CANCELLED_LAST_LOOK_MS);
     }
     this.#isLoading = true;
     const begin = () => {
@@ -18760,14 +18695,21 @@ var Outbox = class extends OutboxItems {
     void this.update(item, {});
     this.kick(item.record.group);
   }
-  /** Whether an attempt that no server has refused may have left the device, also from the tab that leads. */
-  #mayArrive({ clientMsgId, error }) {
-    if (clientMsgId === void 0) return error === void 0 && (this.#isLoading || !this.#hooks.leads());
-    return error === void 0 || error.code === LocalCode.OutcomeUnknown || this.closed !== void 0;
+  /**
+   * Whether a message may have reached a server, or may still do so. With a store, this client cannot rule that out:
+   * another client may have read the record and sent it, or may read it before it is deleted.
+   */
+  #mayArrive(item) {
+    return this.store !== void 0 || item.unrefusedAttempts > 0;
   }
-  #watchCancelled({ id, group, clientMsgId }) {
-    if (clientMsgId === void 0 || !this.#cancelled.delete(id)) return;
-    this.add(group, { kind: "cancel", seq: 0, time: Date.now() }, { id: cancelId(clientMsgId) });
+  /** If this tab has cancelled the message, adds a watch that recalls this attempt when it appears in the log. */
+  #watchCancelled(record) {
+    const { group, clientMsgId } = record;
+    const watches = this.#cancelled.get(recordKey(record));
+    const watchId = clientMsgId && cancelId(clientMsgId);
+    if (watches === void 0 || watchId === void 0 || watches.has(watchId)) return;
+    watches.add(watchId);
+    this.add(group, { kind: "cancel", seq: 0, time: Date.now() }, { id: watchId });
   }
   #sentWith(group, clientMsgId) {
     const text = clientMsgIdText(clientMsgId);
@@ -18796,9 +18738,9 @@ var Outbox = class extends OutboxItems {
     const { group } = first.record;
     if (!canShareRound(first) || isEncrypted(group) || !session.welcome.features.includes("follows")) return [];
     const items = this.of(group);
-    const later2 = items.slice(items.indexOf(first) + 1).filter((item) => item.record.kind !== "mark" && this.waits(item));
-    const end2 = later2.findIndex((item, at) => at === most || !canShareRound(item));
-    return end2 < 0 ? later2 : later2.slice(0, end2);
+    const later = items.slice(items.indexOf(first) + 1).filter((item) => item.record.kind !== "mark" && this.waits(item));
+    const end2 = later.findIndex((item, at) => at === most || !canShareRound(item));
+    return end2 < 0 ? later : later.slice(0, end2);
   }
   /** Each tab sends its own marks: only it can do so while its page closes. */
   #kickMark(group, isAtOnce) {
@@ -18820,7 +18762,8 @@ var Outbox = class extends OutboxItems {
       if (item !== first && canSucceedLater(error) && error.code !== Code.Muted) return;
       if (session.alive && this.waits(item)) this.#failed(item, key, error);
     };
-    const send2 = async (item, follows2) => {
+    const send = async (item, follows2) => {
+      item.unrefusedAttempts++;
       try {
         this.#answered(item, key, await this.#hooks.transmit(session, item.record, follows2));
       } catch (thrown) {
@@ -18837,7 +18780,7 @@ var Outbox = class extends OutboxItems {
       const unnamed = round.filter((item) => makesEntry(item.record) && item.clientMsgId === void 0);
       if (unnamed.length > 0) await Promise.all(unnamed.map((item) => this.#giveId(session, item)));
       const leaving = round.filter((item) => this.waits(item));
-      await Promise.all(leaving.map((item, at) => send2(item, leaving[at - 1]?.clientMsgId)));
+      await Promise.all(leaving.map((item, at) => send(item, leaving[at - 1]?.clientMsgId)));
     } catch (thrown) {
       failed(first, thrown);
     }
@@ -18886,7 +18829,8 @@ var Outbox = class extends OutboxItems {
       return;
     }
     this.#failures.delete(key);
-    if (isMessage3) this.#refuse(item, isPacket(item.record) && error.code === Code.Expired ? mayBePaid() : error);
+    if (isRefusedByHome(error.code) && error.code !== Code.Expired) item.unrefusedAttempts--;
+    if (isMessage3) this.#refuse(item, isPacket(item.record) && error.code === Code.Expired ? outcomeUnknown(item.record) : error);
     else this.end(item, error);
   }
   /** The message stays, so that the user can try again. */
@@ -18929,38 +18873,30 @@ var Outbox = class extends OutboxItems {
 init_outbox_records();
 
 // src/outbox_requests.ts
-init_esm();
 init_act();
 init_app_data();
 init_errors();
-init_client_pb();
 init_entry_pb();
 init_ids();
 
 // src/invites.ts
 init_first_session();
+init_group_lists();
 init_ids();
-init_limits();
 
 // src/until_answered.ts
 init_backoff();
 init_errors();
 var UNKNOWN_OUTCOME = [LocalCode.Disconnected, Code.Deadline, Code.Unavailable];
-async function untilAnswered(attempt2) {
-  for (let failures = 0; ; failures++) {
-    try {
-      return await attempt2();
-    } catch (thrown) {
-      const { code, temporary, retryAfterMs } = asError(thrown);
-      if (failures > 0 && code === Code.Expired) {
-        const message = "the answer is lost, and the request may have succeeded: check before you repeat it";
-        throw new FolkmootError(LocalCode.OutcomeUnknown, "outcome_unknown", message, false, 0, { cause: thrown });
-      }
-      const isUnknown = failures > 0 || UNKNOWN_OUTCOME.includes(code);
-      if (!isUnknown || !temporary) throw thrown;
-      await new Promise((resolve) => setTimeout(resolve, Math.max(retryAfterMs, fullJitter(failures))));
+function untilAnswered(attempt) {
+  return withRetries(attempt, (error, failures) => {
+    if (failures > 1 && error.code === Code.Expired) {
+      const message = "the answer is lost, and the request may have succeeded: check before you repeat it";
+      throw new FolkmootError(LocalCode.OutcomeUnknown, "outcome_unknown", message, false, 0, { cause: error });
     }
-  }
+    const isUnknown = failures > 1 || UNKNOWN_OUTCOME.includes(error.code);
+    return isUnknown && error.temporary ? Math.max(error.retryAfterMs, fullJitter(failures - 1)) : void 0;
+  });
 }
 
 // src/invites.ts
@@ -18988,10 +18924,10 @@ var Invites = class {
   #session;
   #changed;
   /** `Group` makes it. `session` throws while the client is disconnected. */
-  constructor(group, session, changed3) {
+  constructor(group, session, changed2) {
     this.#group = group;
     this.#session = session;
-    this.#changed = changed3;
+    this.#changed = changed2;
   }
   /** Makes a link with which users can join. It is safe at the end of a web address. */
   async link({ uses = 0, validFor = 0, approval = false, accounts = false, accountKind = "", accountUntil = 0 } = {}) {
@@ -19020,15 +18956,8 @@ var Invites = class {
   }
   /** Reads the users who wait for an answer of the admins. Empty if this user is no admin. */
   async applicants() {
-    const all2 = [];
-    let page = new Uint8Array();
-    for (let pages = 0; pages < LIST_PAGES; pages++) {
-      const { applicants, next } = await this.#read(page);
-      all2.push(...applicants.map(({ user, name, reason, askedMs }) => ({ user: userIdText(user), name, reason, askedAt: Number(askedMs) })));
-      if (next.length === 0) break;
-      page = next;
-    }
-    return all2;
+    const applicants = (await allPages((page) => this.#read(page))).flatMap((page) => page.applicants);
+    return applicants.map(({ user, name, reason, askedMs }) => ({ user: userIdText(user), name, reason, askedAt: Number(askedMs) }));
   }
   /**
    * Lets a user join who has asked for it, or turns the user down. Changes nothing if another admin has answered already.
@@ -19131,14 +19060,14 @@ async function transmit(session, record, follows2) {
     case "join": {
       const { nick, link: link2, reason = "" } = record;
       if (link2 !== void 0) return { seq: (await joinBy(session, link2, nick, reason)).asked ? ASKED : 0 };
-      return entry(3 /* JOIN */, { body: toBinary(JoinBodySchema, create2(JoinBodySchema, { nick })) });
+      return entry(3 /* JOIN */, { body: encodeBody(JoinBodySchema, { nick }) });
     }
     case "leave":
       return entry(4 /* LEAVE */);
   }
 }
 async function isInLog(session, group, { seq, chain }) {
-  const value = create2(HistorySchema, { group: groupIdBytes(group), after: BigInt(seq), limit: 1 });
+  const value = { group: groupIdBytes(group), after: BigInt(seq), limit: 1 };
   const { head, covers, chainBefore, gone } = await session.request({ case: "history", value }, "log");
   if (head !== void 0 && head.seq <= seq) return hex(head.chain) === chain;
   return gone || Number(covers?.from) !== seq + 1 || chainBefore.length === 0 || hex(chainBefore) === chain;
@@ -19349,23 +19278,23 @@ var Roster = class {
   }
   /** Takes changed rows. Rows of unknown kinds are ignored. */
   rows(rows) {
-    const changed3 = { cursors: false, members: false };
+    const changed2 = { cursors: false, members: false };
     for (const row of rows) {
       const kind = row.key[0];
       if (kind === ROW_GROUP && row.value.case === "group") {
         this.group(row.value.value);
-        changed3.members = true;
+        changed2.members = true;
       } else if (kind === ROW_CURSOR && row.value.case === "cursor" && row.key.length === 17) {
-        changed3.cursors = this.cursor(userIdText(row.key.subarray(1)), row.value.value) || changed3.cursors;
+        changed2.cursors = this.cursor(userIdText(row.key.subarray(1)), row.value.value) || changed2.cursors;
       } else if (kind === ROW_DELIVERED && row.value.case === "delivered" && row.key.length === 17) {
         const user = userIdText(row.key.subarray(1));
         this.delivered.set(user, Math.max(Number(row.value.value.seq), this.delivered.get(user) ?? 0));
-        changed3.cursors = true;
+        changed2.cursors = true;
       } else if (kind === ROW_MEMBER && row.value.case === "member" && row.key.length === 17) {
-        changed3.members = this.member(userIdText(row.key.subarray(1)), row.value.value) || changed3.members;
+        changed2.members = this.member(userIdText(row.key.subarray(1)), row.value.value) || changed2.members;
       }
     }
-    return changed3;
+    return changed2;
   }
   #set(user, place, member) {
     const had = this.members.has(user);
@@ -19382,14 +19311,6 @@ var Roster = class {
 // src/members.ts
 var membersOf = (rows) => rows.map(({ user, value }) => ({ user: userIdText(user), nick: value?.self?.nick ?? "", ...stateOf(value?.authority) }));
 var nextOf = (next) => next.length === 0 ? void 0 : next;
-var readersPage = (answer) => ({ members: membersOf(answer.members), next: nextOf(answer.next) });
-function memberPage(answer) {
-  return {
-    members: membersOf(answer.members),
-    next: nextOf(answer.next),
-    counts: new Map(answer.counts.map(({ role, members }) => [role, Number(members)]))
-  };
-}
 async function readMembers(session, group, roster) {
   const before = new Map(roster.members);
   const listed = /* @__PURE__ */ new Set([userIdText(session.welcome.user)]);
@@ -19418,7 +19339,8 @@ async function findMembers(session, group, wanted) {
     limit: wanted.limit ?? 100,
     ...users ? { users: users.map(userIdBytes) } : wanted.role === void 0 ? { order: 2 /* NICK */, prefix: wanted.prefix ?? "" } : { order: 1 /* ROLE */, role: wanted.role }
   });
-  return memberPage(await session.request({ case: "getMembers", value }, "members"));
+  const { members, next, counts } = await session.request({ case: "getMembers", value }, "members");
+  return { members: membersOf(members), next: nextOf(next), counts: new Map(counts.map(({ role, members: members2 }) => [role, Number(members2)])) };
 }
 async function readReceipts(session, group, seqs2) {
   const answer = await session.request({ case: "getReceipts", value: { group, seqs: seqs2.map(BigInt) } }, "receipts");
@@ -19427,7 +19349,8 @@ async function readReceipts(session, group, seqs2) {
 }
 async function findReaders(session, group, seq, wanted) {
   const { unread = false, page = new Uint8Array(), limit = 0 } = wanted;
-  return readersPage(await session.request({ case: "getReaders", value: { group, seq: BigInt(seq), unread, page, limit } }, "readers"));
+  const { members, next } = await session.request({ case: "getReaders", value: { group, seq: BigInt(seq), unread, page, limit } }, "readers");
+  return { members: membersOf(members), next: nextOf(next) };
 }
 async function findReactors(session, group, seq, { emoji = "", page = new Uint8Array() }) {
   const answer = await session.request({ case: "getReactors", value: { group, seq: BigInt(seq), emoji, page } }, "reactors");
@@ -19459,12 +19382,12 @@ var ClientRequests = class extends Emitter {
     return this.group(groupIdText(made.group));
   }
   /** Opens the direct group with another user, and creates it if necessary. `user` is a user id. Two users can have an `encrypted` chat beside their normal one. */
-  async openDirect(user, { threadsApart = false, encrypted: encrypted2 = false } = {}) {
+  async openDirect(user, { threadsApart = false, encrypted = false } = {}) {
     const session = await whenOpen(this.need());
     const value = create2(OpenDirectSchema, {
       peer: userIdBytes(user),
       threadsApart,
-      encrypted: encrypted2,
+      encrypted,
       clientMsgId: newClientMsgId(session.stamp)
     });
     const made = await session.request({ case: "openDirect", value }, "groupCreated");
@@ -19475,13 +19398,8 @@ var ClientRequests = class extends Emitter {
    * user may not know of it.
    */
   async findGroup(key) {
-    try {
-      const found = await this.request({ case: "findGroup", value: { key } }, "foundGroup");
-      return groupIdText(found.group);
-    } catch (error) {
-      if (asError(error).code !== Code.NotFound) throw error;
-      return void 0;
-    }
+    const found = await this.request({ case: "findGroup", value: { key } }, "foundGroup").catch(unlessNotFound);
+    return found && groupIdText(found.group);
   }
   /** Finds the people nearby who typed the same four digits, to enter one group with them. */
   async meet(digits, place) {
@@ -19598,16 +19516,17 @@ var EdgeList = class {
   /** When the client has last left a node because it was silent. */
   leftSilentAt = -Infinity;
   #configured;
-  #url;
+  /** Returns the address of a node, or of any node without an argument. */
+  url;
   #key;
   #platform;
   #order;
   constructor(urls, cluster, platform) {
     this.#platform = platform;
     this.follows = cluster !== void 0;
-    this.#url = typeof cluster === "function" ? cluster : (edge) => `wss://${edge?.address ?? withPort(cluster ?? "")}/v1/ws`;
+    this.url = typeof cluster === "function" ? cluster : (edge) => `wss://${edge?.address ?? withPort(cluster ?? "")}/v1/ws`;
     this.#key = typeof cluster === "string" ? `folkmoot edges of ${cluster}` : void 0;
-    this.#configured = this.follows ? [this.#url(), ...urls] : urls;
+    this.#configured = this.follows ? [this.url(), ...urls] : urls;
     if (this.#configured.length === 0) throw new TypeError("name the `cluster`, or at least one address in `urls`");
     this.#order = this.#with(this.#key === void 0 ? [] : recall(platform, this.#key));
   }
@@ -19619,10 +19538,6 @@ var EdgeList = class {
   get all() {
     return this.#order;
   }
-  /** Number of addresses. */
-  get count() {
-    return this.#order.length;
-  }
   /** Tries another address next. */
   firstFailed() {
     this.#order.push(this.#order.shift());
@@ -19630,18 +19545,15 @@ var EdgeList = class {
   /** Tries these nodes first from now on, and after a restart of the application. */
   recommend(edges) {
     if (!this.follows || edges.length === 0) return;
-    const urls = edges.map((edge) => this.#url(edge));
+    const urls = edges.map((edge) => this.url(edge));
     this.#order = this.#with(urls);
-    if (this.#key !== void 0) remember(this.#platform, this.#key, urls);
-  }
-  url(edge) {
-    return this.#url(edge);
+    if (this.#key !== void 0) remember2(this.#platform, this.#key, urls);
   }
   #with(first) {
     return [.../* @__PURE__ */ new Set([...first, ...this.#configured])];
   }
 };
-function remember(platform, key, list) {
+function remember2(platform, key, list) {
   try {
     platform.values?.setItem(key, JSON.stringify(list));
   } catch {
@@ -19690,7 +19602,7 @@ var EdgeFinder = class {
       this.#found(edges.edges);
       if (edges.measure && !measured && Date.now() < this.#roundTrips.taken + STAY_MS) {
         measured = true;
-        edges = await find2(session, this.#roundTrips.values);
+        edges = await find(session, this.#roundTrips.values);
         continue;
       }
       await session.pause(this.#random() * LOOK_SPREAD_MS);
@@ -19704,7 +19616,7 @@ var EdgeFinder = class {
       } else {
         await session.pause(STAY_MS, new Promise((resolve) => this.#look = resolve));
         measured = false;
-        edges = await find2(session, []);
+        edges = await find(session, []);
       }
     }
     return new Promise(() => {
@@ -19724,7 +19636,7 @@ var EdgeFinder = class {
       if (edge.node !== node) await measure2(edge.node, () => timeToOpen(Socket, this.#list.url(edge)));
     }
     if (session.alive) this.#roundTrips = { taken: Date.now(), values };
-    return find2(session, values);
+    return find(session, values);
   }
 };
 async function shortest(session, node, measure2) {
@@ -19735,7 +19647,7 @@ async function shortest(session, node, measure2) {
   }
   return create2(RoundTripSchema, { node, ms: Math.max(1, Math.round(ms)) });
 }
-async function find2(session, roundTrips) {
+async function find(session, roundTrips) {
   return session.request({ case: "findEdges", value: { roundTrips } }, "edges").catch(() => void 0);
 }
 async function timeToOpen(Socket, url) {
@@ -19754,38 +19666,68 @@ async function timeToOpen(Socket, url) {
   }
 }
 
-// src/contacts.ts
-init_esm();
-init_emitter();
+// src/change_feed.ts
+init_backoff();
 init_errors();
-
-// src/first_page.ts
-var FirstPage = class {
-  #asked;
-  #answer;
-  /** Returns the request for Hello. */
-  ask(since) {
-    this.#asked = since;
+init_limits();
+var ChangeFeed = class {
+  /** Whether the server may have lost changes, so that the whole list must be read again. */
+  isDoubted = false;
+  #hooks;
+  #helloSince;
+  #fromWelcome;
+  /** Whether changes may have been missed since the running update began. */
+  #isStale = false;
+  #running;
+  constructor(hooks) {
+    this.#hooks = hooks;
+  }
+  /** Returns the request for the first page that Hello carries. */
+  helloRequest(since) {
+    if (this.isDoubted) return void 0;
+    this.#helloSince = since;
     return { since };
   }
-  /**
-   * Keeps the page that came with Welcome. Pass undefined if there is none, or if later changes may have been missed.
-   */
-  keep(page) {
-    this.#answer = { since: this.#asked, page };
+  /** Keeps the page that came with Welcome. Pass undefined if there is none, or if later changes may have been missed. */
+  setFirstPage(page) {
+    this.#fromWelcome = page && !this.isDoubted ? { since: this.#helloSince, page } : void 0;
   }
-  /** Returns the kept page if it was requested with the same `since`. Either way, the page is then forgotten. */
-  take(since) {
-    const answer = this.#answer;
-    this.#answer = void 0;
-    return answer?.since === since ? answer.page : void 0;
+  /** Updates the list, and tries again after temporary errors. Resolves when no update is left to do in this session. */
+  refresh() {
+    this.#isStale = true;
+    this.#running ??= this.#run();
+    return this.#running;
+  }
+  /** Passes each page of changes to `take`. Returns the `since` for the next call. */
+  async readPages(since, request, take) {
+    const first = this.#fromWelcome?.since === since ? this.#fromWelcome.page : void 0;
+    this.#fromWelcome = void 0;
+    let [next, latest] = [new Uint8Array(), since];
+    for (let pages = 0; pages < LIST_PAGES && (pages === 0 || next.length > 0); pages++) {
+      const page = pages === 0 && first || await request(next);
+      await take(page, page === first);
+      if (page.since > latest) latest = page.since;
+      next = page.next;
+    }
+    return latest;
+  }
+  async #run() {
+    await this.#hooks.restored();
+    for (let session = this.#hooks.session(); session && this.#isStale; session = this.#hooks.session()) {
+      this.#isStale = false;
+      const error = await this.#hooks.update(session).catch(asError);
+      if (!error) continue;
+      if (!error.temporary || error.code === LocalCode.Disconnected) break;
+      this.#isStale = true;
+      await sleep(Math.max(error.retryAfterMs, LIST_RETRY_MS));
+    }
+    this.#running = void 0;
   }
 };
 
 // src/contacts.ts
-init_contacts_pb();
+init_emitter();
 init_ids();
-init_limits();
 
 // src/presence.ts
 init_esm();
@@ -19802,10 +19744,10 @@ var PresenceWatch = class {
   #people = /* @__PURE__ */ new Map();
   #session;
   /** Use `Group.presence` instead. */
-  constructor(group, random, changed3) {
+  constructor(group, random, changed2) {
     this.#group = group;
     this.#random = random;
-    this.#changed = changed3;
+    this.#changed = changed2;
   }
   /** The watched users who are online, by user id. Empty while disconnected. */
   get people() {
@@ -19849,19 +19791,18 @@ var PresenceWatch = class {
   }
   /** @internal Takes an update from the server. */
   told(presences) {
-    presences.users.forEach((one) => this.#tell(one));
+    for (const { user, online, typing } of presences.users) {
+      const id = userIdText(user);
+      if (online && this.#users.includes(id)) this.#people.set(id, { user: id, online, typing });
+      else this.#people.delete(id);
+    }
     this.#changed();
-  }
-  #tell({ user, online, typing }) {
-    const id = userIdText(user);
-    if (online && this.#users.includes(id)) this.#people.set(id, { user: id, online, typing });
-    else this.#people.delete(id);
   }
   async #ask() {
     const [session, users] = [this.#session, this.#users];
     if (session === void 0) return;
     const value = create2(WatchPresenceSchema, { group: this.#group, users: users.map(userIdBytes) });
-    for (let attempt2 = 0; this.#session === session && this.#users === users; attempt2++) {
+    for (let attempt = 0; this.#session === session && this.#users === users; attempt++) {
       try {
         const answer = await session.request({ case: "watchPresence", value }, "presences");
         if (this.#session === session && this.#users === users) this.told(answer);
@@ -19869,8 +19810,8 @@ var PresenceWatch = class {
       } catch (thrown) {
         const error = asError(thrown);
         if (!error.temporary || error.code === LocalCode.Disconnected) return;
-        const ms = Math.max(error.retryAfterMs, fullJitter(attempt2, this.#random));
-        await new Promise((resolve) => setTimeout(resolve, ms));
+        const ms = Math.max(error.retryAfterMs, fullJitter(attempt, this.#random));
+        await sleep(ms);
       }
     }
   }
@@ -19888,11 +19829,11 @@ var RELATIONS = {
   [2 /* ASKED */]: "asked",
   [3 /* ASKS */]: "asks"
 };
-function knownOf2({ user, state, name, remark, text, hlc: hlc2, blocked, untilMs, changed: changed3, invitations: all2 }) {
+function knownOf2({ user, state, name, remark, text, hlc: hlc2, blocked, untilMs, changed: changed2, invitations: all2 }) {
   const relation = RELATIONS[state] ?? "none";
   const invitations = all2.map((one) => ({ group: groupIdText(one.group), name: one.name, until: Number(one.untilMs) }));
   const shown2 = { user: userIdText(user), relation, name, remark, text, askedAt: hlcMillis(hlc2), blocked, invitations };
-  return { shown: shown2, until: Number(untilMs), changed: hlcText(changed3) };
+  return { shown: shown2, until: Number(untilMs), changed: hlcText(changed2) };
 }
 function current({ shown: shown2, until }, now) {
   const invitations = (shown2.invitations ?? []).filter((one) => one.until > now);
@@ -19906,7 +19847,7 @@ var Contacts = class extends Emitter {
   #known = /* @__PURE__ */ new Map();
   #list = [];
   #since = 0n;
-  #first = new FirstPage();
+  #feed = new ChangeFeed({ session: () => this.#session, restored: () => this.restored, update: (session) => this.#askAll(session) });
   /** The clock by which requests and invitations end: that of the last session. */
   #now = () => Date.now();
   #card;
@@ -19915,11 +19856,6 @@ var Contacts = class extends Emitter {
   #watched = [];
   #own;
   #restored;
-  #asking = false;
-  /** Changes may have been missed. */
-  #stale = true;
-  /** The server may have lost changes. */
-  #isDoubted = false;
   /** `Folkmoot` makes it. */
   constructor(store, random) {
     super();
@@ -19955,13 +19891,12 @@ var Contacts = class extends Emitter {
   }
   /** @internal Asks for what has changed, because changes may have been missed. `first`: the first page, from Welcome. */
   refresh(first) {
-    this.#first.keep(this.#isDoubted ? void 0 : first);
-    this.#stale = true;
-    if (this.#restored !== void 0) void this.#ask();
+    this.#feed.setFirstPage(first);
+    if (this.#restored !== void 0) void this.#feed.refresh();
   }
   /** @internal Replaces the contacts with those that the server has, even with older ones. */
   readAgain() {
-    this.#isDoubted = true;
+    this.#feed.isDoubted = true;
     if (this.#store !== void 0) this.#use();
     this.refresh();
   }
@@ -19971,7 +19906,7 @@ var Contacts = class extends Emitter {
   }
   /** @internal Returns what Hello asks for. */
   asking() {
-    return this.#restored === void 0 || this.#isDoubted ? void 0 : this.#first.ask(this.#since);
+    return this.#restored === void 0 ? void 0 : this.#feed.helloRequest(this.#since);
   }
   /** @internal A session began. */
   attach(session) {
@@ -20013,7 +19948,7 @@ var Contacts = class extends Emitter {
   #use() {
     if (this.#restored !== void 0) return;
     this.#restored = this.#restore();
-    void this.#restored.then(() => this.#ask());
+    void this.#feed.refresh();
   }
   /** @internal Forgets what the store of another user had. */
   forget() {
@@ -20022,54 +19957,28 @@ var Contacts = class extends Emitter {
     this.#update([]);
   }
   async #restore() {
-    const kept = await this.#store?.contacts();
+    const kept = await this.#store?.list("contacts");
     if (kept === void 0) return;
     const { since, card, known } = JSON.parse(kept);
     this.#since = BigInt(`0x${since}`);
     this.#card ??= card;
     this.#update(known);
   }
-  async #ask() {
-    await this.#restored;
-    if (this.#asking) return;
-    this.#asking = true;
-    try {
-      while (this.#stale && this.#session !== void 0) {
-        this.#stale = false;
-        try {
-          await this.#askAll(this.#session);
-        } catch (thrown) {
-          const error = asError(thrown);
-          this.#stale = true;
-          if (!error.temporary || error.code === LocalCode.Disconnected) return;
-          await new Promise((resolve) => setTimeout(resolve, Math.max(error.retryAfterMs, LIST_RETRY_MS)));
-        }
-      }
-    } finally {
-      this.#asking = false;
-    }
-  }
   async #askAll(session) {
-    if (this.#isDoubted) {
-      this.#isDoubted = false;
+    if (this.#feed.isDoubted) {
+      this.#feed.isDoubted = false;
       this.#since = 0n;
       for (const [user, known] of this.#known) this.#known.set(user, { ...known, changed: DOUBTED2 });
     }
-    let [page, latest] = [new Uint8Array(), this.#since];
-    for (let pages = 0; pages < LIST_PAGES; pages++) {
-      const value = create2(GetContactsSchema, { since: this.#since, page });
-      const first = pages === 0 ? this.#first.take(this.#since) : void 0;
-      const answer = first ?? await session.request({ case: "getContacts", value }, "contacts");
+    const request = (page) => session.request({ case: "getContacts", value: { since: this.#since, page } }, "contacts");
+    const latest = await this.#feed.readPages(this.#since, request, (answer) => {
       if (answer.card !== void 0) {
         const { name, unlisted = false, friendsOnly = false } = answer.card;
         this.#card = { name, unlisted, friendsOnly };
       }
-      if (answer.since > latest) latest = answer.since;
       this.#update(answer.contacts.map(knownOf2));
-      page = answer.next;
-      if (page.length === 0) break;
-    }
-    const lost = [...this.#known].filter(([, { changed: changed3 }]) => changed3 === DOUBTED2);
+    });
+    const lost = [...this.#known].filter(([, { changed: changed2 }]) => changed2 === DOUBTED2);
     for (const [user] of lost) this.#known.delete(user);
     if (lost.length > 0) this.#update([]);
     this.#since = latest;
@@ -20077,7 +19986,7 @@ var Contacts = class extends Emitter {
   }
   #keep() {
     const kept = { since: hlcText(this.#since), card: this.#card, known: [...this.#known.values()] };
-    void this.#store?.keepContacts(JSON.stringify(kept));
+    void this.#store?.keepList("contacts", JSON.stringify(kept));
   }
   /** An answer can be older than a push. */
   #update(contacts) {
@@ -20092,11 +20001,13 @@ var Contacts = class extends Emitter {
 
 // src/conversations.ts
 init_esm();
+init_backoff();
 init_conversation_rows();
 init_conversation_types();
 init_emitter();
 init_errors();
 init_client_pb();
+init_group_lists();
 init_ids();
 init_limits();
 
@@ -20110,10 +20021,10 @@ var MarkedCounts = class {
   #session;
   #changed;
   #marks = /* @__PURE__ */ new Map();
-  #asking = 0;
-  constructor(session, changed3) {
+  #requestsInFlight = 0;
+  constructor(session, changed2) {
     this.#session = session;
-    this.#changed = changed3;
+    this.#changed = changed2;
   }
   /**
    * Returns which messages do not count as unread from the marked `seq` on. If that is not known yet, it returns
@@ -20124,14 +20035,14 @@ var MarkedCounts = class {
     if (known?.seq === seq) return known?.uncounted;
     this.#marks.delete(group);
     const session = this.#session();
-    if (seq !== void 0 && session !== void 0 && this.#asking < PARALLEL_GROUPS)
-      void this.#ask(session, group, seq);
+    if (seq !== void 0 && session !== void 0 && this.#requestsInFlight < PARALLEL_GROUPS)
+      void this.#fetchUncounted(session, group, seq);
     return void 0;
   }
-  async #ask(session, group, seq) {
+  async #fetchUncounted(session, group, seq) {
     const mark = { seq };
     this.#marks.set(group, mark);
-    this.#asking++;
+    this.#requestsInFlight++;
     try {
       const seqs2 = Array.from({ length: MESSAGES_AT_ONCE }, (_, at) => seq + at);
       const messages = await readMessages(session, groupIdBytes(group), seqs2);
@@ -20145,7 +20056,7 @@ var MarkedCounts = class {
       if (asError(error).temporary || !session.alive) this.#marks.delete(group);
       return;
     } finally {
-      this.#asking--;
+      this.#requestsInFlight--;
     }
     this.#changed();
   }
@@ -20215,7 +20126,7 @@ var Conversations = class extends Emitter {
     this.#session = session;
     this.#store = store;
     this.#own = own;
-    this.#restored = this.#restore().then(() => this.#kick());
+    this.#restored = this.#restore().then(() => void this.#run());
   }
   /** The conversations: the pinned ones first, and then the one with the newest message. */
   get list() {
@@ -20248,7 +20159,7 @@ var Conversations = class extends Emitter {
   /** @internal Asks for the whole list again, because changes may have been missed. */
   refresh() {
     this.#allStale = true;
-    this.#kick();
+    void this.#run();
   }
   /** @internal Loads only this many of the newest conversations from now on. */
   setLimit(limit) {
@@ -20286,12 +20197,12 @@ var Conversations = class extends Emitter {
   /** @internal A group has news. */
   touch(group) {
     this.#stale.add(group);
-    this.#kick();
+    void this.#run();
   }
   /** @internal An open group has news. The client asks only if it cannot compute the row. */
   advance(group, hidden = false) {
     this.#news.set(group, hidden || this.#news.get(group) === true);
-    this.#kick();
+    void this.#run();
   }
   /** Returns false if only a server knows the row. */
   #compute(group) {
@@ -20350,11 +20261,10 @@ var Conversations = class extends Emitter {
   /** Only the home knows where the mentions are that a row does not list. Asks it when it has stored the read position. */
   #recount(group) {
     clearTimeout(this.#recounts.get(group));
-    const timer = setTimeout(() => {
+    const timer = backgroundTimeout(() => {
       this.#recounts.delete(group);
       this.advance(group);
     }, CURSOR_LAG_MS);
-    timer.unref?.();
     this.#recounts.set(group, timer);
   }
   /** @internal An open group has these threads now. Without a connection, only it knows what the user has read. */
@@ -20399,7 +20309,7 @@ var Conversations = class extends Emitter {
     if (this.#groups.has(group)) this.#show();
   }
   async #restore() {
-    const kept = await this.#store?.groups();
+    const kept = await this.#store?.list("conversations");
     if (kept === void 0 || this.#loaded || this.#groups.size > 0) return;
     this.#loaded = true;
     for (const known of JSON.parse(kept)) this.#groups.set(known.shown.group, known);
@@ -20407,23 +20317,21 @@ var Conversations = class extends Emitter {
   }
   /** Stores the list without what the user has read since the server's answer: the app may end before the next one. */
   #keep() {
-    void this.#store?.keepGroups(JSON.stringify([...this.#groups.values()].map((known) => {
+    void this.#store?.keepList("conversations", JSON.stringify([...this.#groups.values()].map((known) => {
       const { shown: shown2, count } = known;
       const unread = Math.min(shown2.unread, Math.max(0, count - readCount(known, this.#read.get(shown2.group))));
       return { ...known, readTo: void 0, shown: { ...shown2, unread, unreadMentions: this.#mentions.unread(shown2.group, shown2.unreadMentions) } };
     })));
   }
-  #kick() {
-    if (!this.#running) void this.#run();
-  }
   async #run() {
+    if (this.#running) return;
     this.#running = true;
     try {
       for (; ; ) {
         this.#pushedNames.clear();
         const session = this.#session();
         if (session === void 0 || !this.#allStale && this.#stale.size + this.#news.size === 0) return;
-        let pause3 = LIST_PAUSE_MS;
+        let pause2 = LIST_PAUSE_MS;
         try {
           if (this.#advanced === void 0 && [...this.#news.keys()].some(this.#logOf)) {
             this.#advanced = await Promise.resolve().then(() => (init_open_row(), open_row_exports)).then(({ advanced: advanced2 }) => advanced2, () => void 0);
@@ -20436,9 +20344,9 @@ var Conversations = class extends Emitter {
         } catch (error) {
           if (asError(error).code === LocalCode.Disconnected) return;
           this.#hasFailed = true;
-          pause3 = LIST_RETRY_MS;
+          pause2 = LIST_RETRY_MS;
         }
-        await new Promise((resolve) => setTimeout(resolve, pause3));
+        await sleep(pause2);
       }
     } finally {
       this.#running = false;
@@ -20486,15 +20394,8 @@ var Conversations = class extends Emitter {
     for (const group of gone) this.#groups.delete(group);
     this.#show();
   }
-  async #askPinned(session) {
-    const answers = [];
-    let page = new Uint8Array();
-    do {
-      const answer = await this.#ask(session, { page, newestFirst: true, filter: { pinned: true } });
-      answers.push(answer);
-      page = answer.next;
-    } while (page.length > 0 && answers.length < LIST_PAGES);
-    return answers;
+  #askPinned(session) {
+    return allPages((page) => this.#ask(session, { page, newestFirst: true, filter: { pinned: true } }));
   }
   async #askStale(session) {
     const asked = [...this.#stale].slice(0, NAMED_GROUPS);
@@ -20556,7 +20457,7 @@ var Conversations = class extends Emitter {
     }
     if (hasDropped && this.#loaded) this.#keep();
     clearTimeout(this.#expiry);
-    if (next < Infinity) (this.#expiry = setTimeout(() => this.#show(), next)).unref?.();
+    if (next < Infinity) this.#expiry = backgroundTimeout(() => this.#show(), next);
   }
   #show() {
     this.#expire();
@@ -20577,35 +20478,31 @@ var Conversations = class extends Emitter {
 init_errors();
 
 // src/faces.ts
+init_collections();
 init_ids();
 init_limits();
 var faceOf = ({ name, picture, erased: erased2 }) => ({
   name,
-  picture: picture.length === 0 ? void 0 : objectIdText(picture),
+  picture: objectIdIfAny(picture),
   ...erased2 && { erased: erased2 }
 });
 var Faces = class {
   /** The cached names and pictures by user id, the most recently received last. */
   known = /* @__PURE__ */ new Map();
   #changed;
-  constructor(changed3) {
-    this.#changed = changed3;
+  constructor(changed2) {
+    this.#changed = changed2;
   }
   take(people) {
-    const changed3 = /* @__PURE__ */ new Map();
+    const changed2 = /* @__PURE__ */ new Map();
     for (const person of people) {
       const [user, face] = [userIdText(person.user), faceOf(person)];
       const before = this.known.get(user);
       const isSame = before?.name === face.name && before.picture === face.picture && before.erased === face.erased;
-      if (!isSame) changed3.set(user, face);
-      this.known.delete(user);
-      this.known.set(user, isSame ? before : face);
+      if (!isSame) changed2.set(user, face);
+      remember(this.known, user, isSame ? before : face, FACES_MAX);
     }
-    for (const oldest of this.known.keys()) {
-      if (this.known.size <= FACES_MAX) break;
-      this.known.delete(oldest);
-    }
-    if (changed3.size > 0) this.#changed(changed3);
+    if (changed2.size > 0) this.#changed(changed2);
   }
 };
 
@@ -20646,20 +20543,21 @@ var Gate = class {
    * reports why.
    */
   storedDevice() {
-    return this.engine().then((engine) => engine.storedDevice()).catch(() => void 0);
+    return this.engine().then((engine) => engine.device.storedId()).catch(() => void 0);
   }
   /**
    * Whether the Hello that is about to be sent asks for the user's keys. It does only if the engine is loaded, because
    * the keys could otherwise be outdated by the time it is.
    */
   asksForKeys() {
-    this.#loaded?.askingForKeys();
+    this.#loaded?.device.asking();
     return this.#loaded !== void 0;
   }
   /** Calls `news` with the engine once that is loaded. The callbacks run in the order of the calls. */
   tell(news) {
     this.engine().then(news, this.#host.report);
   }
+  /** Encrypts and sends a request, and decrypts its reply. Returns undefined if it needs neither. */
   request(session, request) {
     if (request.case === "markRead") return session.forward(request);
     if (!LISTS.has(request.case) && !isForEncrypted(request)) return void 0;
@@ -20674,7 +20572,7 @@ var Gate = class {
     const { group } = body.value;
     const isOwn = body.case === "ownChanged" && body.value.groups.some((state) => isEncrypted(state.group));
     const isSealed = isOwn || group !== void 0 && isEncrypted(group);
-    if (isSealed || ["keysChanged", "gap", "bump"].includes(body.case)) this.tell((engine) => engine.heard(body));
+    if (isSealed || ["keysChanged", "gap", "bump"].includes(body.case)) this.tell((engine) => engine.onPush(body));
     if (isSealed) this.#openInOrder(group === void 0 ? "" : groupIdText(group), body, deliver);
     else deliver();
   }
@@ -20959,11 +20857,11 @@ async function keepResponses(store, group, view) {
 }
 
 // src/group_outbox.ts
+init_backoff();
 init_ids();
 init_limits();
 init_outbox_records();
 var anchorOf = ({ seq, chain }) => ({ seq, chain: hex(chain) });
-var later = (run, ms) => void setTimeout(run, ms).unref?.();
 var GroupOutbox = class {
   /** The session whose server has confirmed the timeline. */
   checkedIn;
@@ -20983,6 +20881,7 @@ var GroupOutbox = class {
     if (this.#messages === void 0 || this.refusal !== void 0) this.#messages = this.#outbox.messages(this.#id);
     return this.#messages;
   }
+  /** The furthest read mark of this group that is waiting in the outbox. */
   get mark() {
     return this.#outbox.markOf(this.#id);
   }
@@ -21013,6 +20912,7 @@ var GroupOutbox = class {
     const item = this.#outbox.of(this.#id).find(({ key }) => key === outgoing.key) ?? outgoing;
     return item.record?.group === this.#id && this.#outbox[action](item);
   }
+  /** Ends the pause before the group's read mark. With `isAtOnce`, the mark is sent during this call. */
   hurry(isAtOnce) {
     this.#outbox.hurry(this.#id, isAtOnce);
   }
@@ -21040,9 +20940,9 @@ var GroupOutbox = class {
     if (view === void 0) return;
     if (record.kind === "reaction" || record.kind === "vote") {
       const end2 = record.kind === "vote" ? view.expectVote(record.seq, record.choices) : view.expectReaction(record.seq, record.emoji, record.on);
-      done2.then(() => later(end2, REACTION_ECHO_MS), end2);
+      done2.then(() => backgroundTimeout(end2, REACTION_ECHO_MS), end2);
     } else if ((record.kind === "edit" || record.kind === "recall") && !item.isSlow) {
-      later(() => {
+      backgroundTimeout(() => {
         if (item.state !== "sending" || !this.#outbox.of(this.#id).includes(item)) return;
         item.isSlow = true;
         this.#showTexts(view);
@@ -21071,13 +20971,7 @@ var GroupOutbox = class {
 };
 
 // src/group_own.ts
-init_limits();
 init_own_values();
-async function hideMessages(own, queue, seqs2) {
-  for (let at = 0; at < seqs2.length; at += HIDE_AT_ONCE) {
-    own.take(await queue.keep({ hide: seqs2.slice(at, at + HIDE_AT_ONCE).map(BigInt) }));
-  }
-}
 function leaveOutHidden(own, group, view) {
   const kept = own.get(group);
   view.hide((seq) => !own.isKnown || isHidden2(kept, seq));
@@ -21097,19 +20991,17 @@ async function changeOwn(own, queue, settings, group, change) {
 init_errors();
 
 // src/group_requests.ts
+init_collections();
 init_emitter();
 init_first_session();
 init_ids();
+init_limits();
 init_messages();
 init_own_values();
 
 // src/request_queue.ts
-init_esm();
 init_backoff();
 init_errors();
-init_client_pb();
-init_responses_pb();
-init_own_pb();
 init_ids();
 init_limits();
 var RequestQueue = class {
@@ -21117,31 +21009,19 @@ var RequestQueue = class {
   #random;
   #session;
   #last = Promise.resolve();
-  #wake;
+  #sleeper = new Sleeper();
   #closed;
   /** `Group` makes it. */
   constructor(group, random) {
     this.#group = group;
     this.#random = random;
   }
-  async closePoll(seq) {
-    await this.#queue({ case: "endPoll", value: create2(EndPollSchema, { group: this.#group, seq: BigInt(seq) }) }, "ok");
-  }
-  /** Resolves when a server has accepted the change. */
-  async set(change) {
-    await this.#queue({ case: "changeSettings", value: create2(ChangeSettingsSchema, { group: this.#group, change }) }, "sent");
-  }
-  async setData(data) {
-    await this.#queue({ case: "setGroupData", value: create2(SetGroupDataSchema, { group: this.#group, data }) }, "sent");
-  }
-  take(seq) {
-    return this.#queue({ case: "takeShare", value: create2(TakeShareSchema, { group: this.#group, seq: BigInt(seq) }) }, "taken");
-  }
   /** Changes what the user keeps about the group. */
   keep(change) {
-    return this.#queue({ case: "updateOwn", value: create2(UpdateOwnSchema, { ...change, group: this.#group }) }, "own");
+    return this.add({ case: "updateOwn", value: { ...change, group: this.#group } }, "own");
   }
-  #queue(request, expect) {
+  /** Queues a request, and resolves with its reply. */
+  add(request, expect) {
     const end2 = Date.now() + QUEUED_REQUEST_MS;
     const done2 = this.#last.then(() => this.#send(request, expect, end2));
     this.#last = done2.catch(() => {
@@ -21155,7 +21035,7 @@ var RequestQueue = class {
   /** Uses a new session. */
   attach(session) {
     this.#session = session;
-    this.#wake?.();
+    this.#sleeper.wake();
   }
   detach() {
     this.#session = void 0;
@@ -21163,40 +21043,29 @@ var RequestQueue = class {
   /** Fails the open requests, and all further ones. */
   close(why) {
     this.#closed = why;
-    this.#wake?.();
+    this.#sleeper.wake();
   }
   async #send(request, expect, end2) {
     let error = disconnected("not connected now");
-    for (let attempt2 = 0; Date.now() < end2; attempt2++) {
+    for (let attempt = 0; Date.now() < end2; attempt++) {
       if (this.#closed !== void 0) throw this.#closed;
       const session = this.#session;
       if (session?.alive !== true) {
-        await this.#pause(end2 - Date.now());
+        await this.#sleeper.sleep(end2 - Date.now());
         continue;
       }
       try {
-        if ((request.case === "changeSettings" || request.case === "setGroupData") && request.value.clientMsgId.length === 0) {
-          request.value.clientMsgId = newClientMsgId(session.stamp);
-        }
+        if (request.case === "changeSettings" || request.case === "setGroupData") request.value.clientMsgId ??= newClientMsgId(session.stamp);
         return await session.request(request, expect);
       } catch (thrown) {
         error = asError(thrown);
         if (!session.alive) continue;
-        const wait = Math.max(error.retryAfterMs, fullJitter(attempt2, this.#random));
+        const wait = Math.max(error.retryAfterMs, fullJitter(attempt, this.#random));
         if (!error.temporary || Date.now() + wait >= end2) throw error;
-        await this.#pause(wait);
+        await this.#sleeper.sleep(wait);
       }
     }
     throw this.#closed ?? error;
-  }
-  #pause(ms) {
-    return new Promise((resolve) => {
-      const timer = setTimeout(resolve, ms);
-      this.#wake = () => {
-        clearTimeout(timer);
-        resolve();
-      };
-    });
   }
 };
 
@@ -21205,18 +21074,26 @@ var GroupRequests = class extends Emitter {
   id;
   /** @internal */
   requestQueue;
-  #bytes;
-  #own;
+  /** @internal */
+  idBytes;
+  /** A private field, so that a log of the group cannot show the client's token. */
+  #options;
   constructor(bytes2, options) {
     super();
     this.id = groupIdText(bytes2);
     this.requestQueue = new RequestQueue(bytes2, options.random);
-    this.#bytes = bytes2;
-    this.#own = options.own;
+    this.idBytes = bytes2;
+    this.#options = options;
+  }
+  /** @internal */
+  get options() {
+    return this.#options;
   }
   /** Deletes messages for this user, on all devices. Nobody else notices. Resolves and rejects like `set`. */
-  hide(seqs2) {
-    return hideMessages(this.#own, this.requestQueue, seqs2);
+  async hide(seqs2) {
+    for (const some2 of chunks(seqs2, HIDE_AT_ONCE)) {
+      this.options.own.take(await this.requestQueue.keep({ hide: some2.map(BigInt) }));
+    }
   }
   /**
    * Shows a line of at most 300 characters to one member, and to nobody else, for 30 days. Only admins can do this. `user` is a
@@ -21224,39 +21101,40 @@ var GroupRequests = class extends Emitter {
    */
   async tell(user, text) {
     const clientMsgId = newClientMsgId((await whenOpen(this.need())).stamp);
-    const value = { group: this.#bytes, clientMsgId, user: userIdBytes(user), text };
+    const value = { group: this.idBytes, clientMsgId, user: userIdBytes(user), text };
     await untilAnswered(() => this.need().request({ case: "tellMember", value }, "ok"));
   }
   /** Closes a poll for good. Only its author and admins can do this. */
   async closePoll(seq) {
-    await this.requestQueue.closePoll(seq);
+    await this.requestQueue.add({ case: "endPoll", value: { group: this.idBytes, seq: BigInt(seq) } }, "ok");
   }
   /**
    * Takes a share out of the red packet of a message. Resolves with its cents, or with undefined if this user came too
    * late. A second call returns the same share.
    */
   async take(seq) {
-    const { cents } = await this.requestQueue.take(seq);
+    const value = { group: this.idBytes, seq: BigInt(seq) };
+    const { cents } = await this.requestQueue.add({ case: "takeShare", value }, "taken");
     return cents === 0n ? void 0 : Number(cents);
   }
   /** Lists the members who reacted to a message, voted in its poll or took a share of its red packet, one page at a time. */
   async reactors(seq, wanted = {}) {
-    return findReactors(this.need(), this.#bytes, seq, wanted);
+    return findReactors(this.need(), this.idBytes, seq, wanted);
   }
   /**
    * Reads replies in the thread that begins with the message `root`, without recalled ones. Only messages that are also
    * in the view have reactions.
    */
   async thread(root, wanted = {}) {
-    return readShownReplies(this.need(), this.#bytes, root, wanted, (messages) => {
+    return readShownReplies(this.need(), this.idBytes, root, wanted, (messages) => {
       const latest = messages.map((message) => this.loaded(message.seq) ?? message);
-      return latest.filter((message) => !message.recalled && !isHidden2(this.#own.get(this.id), message.seq));
+      return latest.filter((message) => !message.recalled && !isHidden2(this.options.own.get(this.id), message.seq));
     });
   }
   /** Returns any message of the group, such as a quoted one. It comes from the view or, without reactions, from a server. */
   async message(seq) {
-    if (isHidden2(this.#own.get(this.id), seq)) return void 0;
-    return this.loaded(seq) ?? (await readMessages(this.need(), this.#bytes, [seq]))[0];
+    if (isHidden2(this.options.own.get(this.id), seq)) return void 0;
+    return this.loaded(seq) ?? (await readMessages(this.need(), this.idBytes, [seq]))[0];
   }
   /**
    * Reads a message and up to `reach` entries on each side of it; `reach` can be at most 49. Does not load the entries
@@ -21264,35 +21142,35 @@ var GroupRequests = class extends Emitter {
    */
   async around(seq, reach = 25) {
     const seqs2 = Array.from({ length: 2 * reach + 1 }, (_, at) => seq - reach + at).filter((near) => near > 0);
-    const own = this.#own.get(this.id);
-    return (await readMessages(this.need(), this.#bytes, seqs2)).filter((message) => !isHidden2(own, message.seq));
+    const own = this.options.own.get(this.id);
+    return (await readMessages(this.need(), this.idBytes, seqs2)).filter((message) => !isHidden2(own, message.seq));
   }
   /** Finds the seq of the first entry at or after a time in milliseconds since 1970, or else of the newest one. */
   async seqAt(time) {
-    return readSeqAt(this.need(), this.#bytes, time);
+    return readSeqAt(this.need(), this.idBytes, time);
   }
   /** Reads the pinned messages, the latest first. */
   async pinned() {
     const { pins } = this.knownSettings ?? await this.settings();
     if (pins.length === 0) return [];
-    const messages = await readMessages(this.need(), this.#bytes, pins);
-    const own = this.#own.get(this.id);
+    const messages = await readMessages(this.need(), this.idBytes, pins);
+    const own = this.options.own.get(this.id);
     return messages.filter((message) => !message.recalled && !isHidden2(own, message.seq)).reverse();
   }
   /** Finds members by the start of their nick, by their role or by their ids, one page at a time. */
   async findMembers(wanted = {}) {
-    return findMembers(this.need(), this.#bytes, wanted);
+    return findMembers(this.need(), this.idBytes, wanted);
   }
   /** For each of at most 100 entries, counts the members who have read it, including its sender. */
   async receipts(seqs2) {
-    return readReceipts(this.need(), this.#bytes, seqs2);
+    return readReceipts(this.need(), this.idBytes, seqs2);
   }
   /**
    * Lists the members who have read an entry, one page at a time, in groups of up to 200 members. With `unread`, it
    * lists the members who can see the entry but have not read it, in groups of up to 10,000 members.
    */
   async readers(seq, wanted = {}) {
-    return findReaders(this.need(), this.#bytes, seq, wanted);
+    return findReaders(this.need(), this.idBytes, seq, wanted);
   }
 };
 
@@ -21300,9 +21178,6 @@ var GroupRequests = class extends Emitter {
 init_ids();
 init_limits();
 var GroupLive = class extends GroupRequests {
-  #bytes;
-  #host;
-  #random;
   #wanted = {};
   /** The session in which the group is active. */
   #session;
@@ -21311,20 +21186,14 @@ var GroupLive = class extends GroupRequests {
   #viewers;
   #counts;
   #view;
-  #texts;
+  #growingTexts;
   /** Pieces of streamed messages up to this seq may have been missed. */
-  #missedTo = 0;
+  #missedUpToSeq = 0;
   /**
-   * Number of consecutive refusals to watch the group. It sets the backoff of `#retry`, the timer of the next attempt.
+   * Number of consecutive refusals to watch the group. It sets the backoff of `#retryTimer`, the timer of the next attempt.
    */
   #refusals = 0;
-  #retry;
-  constructor(bytes2, options) {
-    super(bytes2, options);
-    this.#bytes = bytes2;
-    this.#host = options.host;
-    this.#random = options.random;
-  }
+  #retryTimer;
   /** Whether the user reads the group without being a member. A watcher sends only counts, and has no read position. */
   get watching() {
     return this.#watching === true;
@@ -21343,7 +21212,7 @@ var GroupLive = class extends GroupRequests {
       throw new TypeError("a count needs a name and a whole number above 0");
     const report = (error) => this.emit("error", asError(error));
     Promise.resolve().then(() => (init_requests(), requests_exports)).then(({ CountSender: CountSender2 }) => {
-      this.#counts ??= new CountSender2(this.#bytes, () => this.#session, report);
+      this.#counts ??= new CountSender2(this.idBytes, () => this.#session, report);
       this.#counts.add(name, count);
     }, report);
   }
@@ -21355,7 +21224,7 @@ var GroupLive = class extends GroupRequests {
   sendValue(name, value) {
     return ignorable(
       Promise.resolve().then(() => (init_requests(), requests_exports)).then(
-        ({ sendValue: sendValue2 }) => sendValue2(this.need(), this.#bytes, name, value, this.watching)
+        ({ sendValue: sendValue2 }) => sendValue2(this.need(), this.idBytes, name, value, this.watching)
       )
     );
   }
@@ -21364,11 +21233,17 @@ var GroupLive = class extends GroupRequests {
    * connection, but is not saved in the store.
    */
   async stream(post = {}, { signal } = {}) {
-    return (await Promise.resolve().then(() => (init_writer(), writer_exports))).streamInGroup(this.#host, this.#bytes, post, this.flush(), signal);
+    return (await Promise.resolve().then(() => (init_writer(), writer_exports))).streamInGroup(
+      this.options.host,
+      this.idBytes,
+      post,
+      this.flush(),
+      signal
+    );
   }
   /** Ends a streamed message with its text so far. For its writer, the user whom it answers, and admins. */
   async stopStream(seq) {
-    await (await Promise.resolve().then(() => (init_requests(), requests_exports))).stopStream(this.need(), this.#bytes, seq);
+    await (await Promise.resolve().then(() => (init_requests(), requests_exports))).stopStream(this.need(), this.idBytes, seq);
   }
   /** @internal Turns on the given options, and keeps those that are on already. */
   want(options) {
@@ -21390,7 +21265,7 @@ var GroupLive = class extends GroupRequests {
    */
   setActive(session, answer) {
     this.#session = session;
-    clearTimeout(this.#retry);
+    clearTimeout(this.#retryTimer);
     if (answer === void 0) return;
     this.#refusals = 0;
     const before = this.watching;
@@ -21406,7 +21281,7 @@ var GroupLive = class extends GroupRequests {
     this.setActive();
     if (this.#wanted.watch && why.code === Code.NotFound) {
       const longest = Math.min(WATCH_AGAIN_MAX_MS, WATCH_AGAIN_MS * 2 ** this.#refusals++);
-      this.#retry = setTimeout(activate, longest * (1 + this.#random()) / 2);
+      this.#retryTimer = setTimeout(activate, longest * (1 + this.options.random()) / 2);
     }
     if (this.#viewers === void 0) return;
     this.#viewers = void 0;
@@ -21414,40 +21289,40 @@ var GroupLive = class extends GroupRequests {
   }
   /** @internal */
   missedPieces(head) {
-    this.#missedTo = head;
+    this.#missedUpToSeq = head;
     this.#withTexts((texts) => texts.missed(head));
   }
   /** @internal Shows the pieces of streamed messages in this view as they arrive. */
   growIn(view) {
     this.#view = view;
-    const look = () => this.#withTexts((texts) => texts.look());
-    view.on("change", ([change]) => change?.kind === "streamed" || look());
-    look();
+    const refresh = () => this.#withTexts((texts) => texts.refresh());
+    view.on("change", ([change]) => change?.kind === "streamed" || refresh());
+    refresh();
   }
   /** @internal */
   takeSignals({ counts, values, pieces, viewers }) {
     if (counts.length > 0) this.emit("counts", new Map(counts.map(({ name, count }) => [name, Number(count)])));
     for (const { sender, name, value } of values) {
-      this.emit("value", { sender: sender.length === 0 ? "" : userIdText(sender), name, value });
+      this.emit("value", { sender: userIdOrEmpty(sender), name, value });
     }
     if (viewers !== void 0 && Number(viewers) !== this.#viewers) {
       this.#viewers = Number(viewers);
       this.emit("viewers", this.#viewers);
     }
     for (const piece of pieces) {
-      if (this.#texts === void 0) this.#missedTo = Math.max(this.#missedTo, Number(piece.seq));
+      if (this.#growingTexts === void 0) this.#missedUpToSeq = Math.max(this.#missedUpToSeq, Number(piece.seq));
       this.#withTexts((texts) => texts.take(piece));
     }
   }
   #withTexts(use) {
     const view = this.#view;
-    if (this.#texts === void 0 && view?.messages.some(({ streaming }) => streaming === "writing")) {
-      this.#texts = Promise.resolve().then(() => (init_growing_texts(), growing_texts_exports)).then(
-        ({ GrowingTexts: GrowingTexts2 }) => new GrowingTexts2(this.#bytes, view, () => this.#session, this.#missedTo)
+    if (this.#growingTexts === void 0 && view?.messages.some(({ streaming }) => streaming === "writing")) {
+      this.#growingTexts = Promise.resolve().then(() => (init_growing_texts(), growing_texts_exports)).then(
+        ({ GrowingTexts: GrowingTexts2 }) => new GrowingTexts2(this.idBytes, view, () => this.#session, this.#missedUpToSeq)
       );
     }
-    this.#texts?.then(use, () => {
-      this.#texts = void 0;
+    this.#growingTexts?.then(use, () => {
+      this.#growingTexts = void 0;
     });
   }
 };
@@ -21480,7 +21355,7 @@ var GroupRows = class {
     const before = new Map([...roster.members].filter(([, { role }]) => !hasAllEntries || role >= 3 /* ADMIN */));
     if (info === void 0) await this.info().catch(() => {
     });
-    else this.#take(info);
+    else this.#applyInfo(info);
     if (roster.count === void 0 || isWatching) return;
     const isSmall = roster.count <= SMALL_GROUP;
     this.#wasLarge = !isSmall;
@@ -21504,7 +21379,7 @@ var GroupRows = class {
   }
   async info() {
     const info = await this.#hooks.session().request({ case: "getGroup", value: { group: this.#group } }, "group");
-    this.#take(info);
+    this.#applyInfo(info);
     return info;
   }
   async members() {
@@ -21518,7 +21393,7 @@ var GroupRows = class {
     for (const { user, cursor } of answer.cursors) moved2 = this.#roster.cursor(userIdText(user), cursor) || moved2;
     if (moved2) this.#hooks.cursorsChanged();
   }
-  #take(info) {
+  #applyInfo(info) {
     this.#roster.group(info.value);
     this.#hooks.info(info);
     this.#hooks.membersChanged();
@@ -21549,9 +21424,9 @@ var Moderation = class {
   /** Replaces text, kind, data and link preview of a message of this user. What you leave out, the message no longer has: `group.editText` keeps it. */
   async edit(seq, text, { kind = "", data, preview, mentions, removedMentions, removesMentionOfAll, keptFiles = [] } = {}) {
     const fallback = text === "" && keptFiles.length > 0;
-    const content = create2(ContentSchema, { text: fallback ? inWords(keptFiles) : text, fallback, kind, data: dataToWire(data), ...preview && { preview } });
+    const body = encodeBody(ContentSchema, { text: fallback ? inWords(keptFiles) : text, fallback, kind, data: dataToWire(data), ...preview && { preview } });
     const options = { mentions, removedMentions, removesMentionOfAll };
-    return this.#outbox.add({ kind: "edit", seq, text, options, body: toBinary(ContentSchema, content) }).done;
+    return this.#outbox.add({ kind: "edit", seq, text, options, body }).done;
   }
   /** Recalls a message of this user. Admins can recall the messages of all members. */
   async recall(seq) {
@@ -21563,18 +21438,15 @@ var Moderation = class {
   }
   /** Gives a member a role below the role of this user. An owner can pass on the ownership, and becomes an admin. */
   setRole(user, role) {
-    const body = toBinary(RoleBodySchema, create2(RoleBodySchema, { role }));
-    return this.#act(8 /* ROLE */, { user, body });
+    return this.#act(8 /* ROLE */, { user, body: encodeBody(RoleBodySchema, { role }) });
   }
   /** Stops a member from sending messages until this time. All members can read a `reason`: at most 300 characters. */
   mute(user, until, reason = "") {
-    const body = toBinary(MuteBodySchema, create2(MuteBodySchema, { untilMs: BigInt(until.getTime()), reason }));
-    return this.#act(9 /* MUTE */, { user, body });
+    return this.#act(9 /* MUTE */, { user, body: encodeBody(MuteBodySchema, { untilMs: BigInt(until.getTime()), reason }) });
   }
   /** Adds a user with this nick, even if the group is closed. */
   add(user, nick) {
-    const body = toBinary(JoinBodySchema, create2(JoinBodySchema, { nick }));
-    return this.#act(3 /* JOIN */, { user, body });
+    return this.#act(3 /* JOIN */, { user, body: encodeBody(JoinBodySchema, { nick }) });
   }
   /** Removes a member, who can join again if the group is open. */
   remove(user) {
@@ -21582,8 +21454,7 @@ var Moderation = class {
   }
   /** Removes a member, who cannot join again before `until`, or before `unban`. */
   ban(user, until, reason = "") {
-    const body = toBinary(BanBodySchema, create2(BanBodySchema, { untilMs: BigInt(until?.getTime() ?? 0), reason }));
-    return this.#act(10 /* BAN */, { user, body });
+    return this.#act(10 /* BAN */, { user, body: encodeBody(BanBodySchema, { untilMs: BigInt(until?.getTime() ?? 0), reason }) });
   }
   /** Ends a ban. The user can join again if the group is open; otherwise an admin can add them. */
   unban(user) {
@@ -21598,8 +21469,7 @@ var Moderation = class {
   }
   /** Sets the minimum time between two messages of one member, in milliseconds; 0 disables it. Admins are exempt. */
   setSlowMode(ms, reason = "") {
-    const body = toBinary(SlowBodySchema, create2(SlowBodySchema, { intervalMs: BigInt(ms), reason }));
-    return this.#act(17 /* SLOW */, { body });
+    return this.#act(17 /* SLOW */, { body: encodeBody(SlowBodySchema, { intervalMs: BigInt(ms), reason }) });
   }
   /** Closes the group. Nobody can open it again, but members can still read it and leave it. Only the owner can do this. */
   dissolve() {
@@ -21671,22 +21541,22 @@ var GroupOpening = class {
    */
   async settings() {
     const isEarly = this.#settings.known === void 0 || this.activation !== void 0;
-    return isEarly && await this.#has("settings") ? this.#settings.use() : void 0;
+    return isEarly && await this.#isFresh("settings") ? this.#settings.use() : void 0;
   }
   /**
    * True if the `Opening` shows that the user has neither mentions nor threads in the group. If false, ask a server.
    */
   async hasEmptyInbox() {
-    return await this.#has("inbox") && this.#threads.hasEmptyInbox;
+    return await this.#isFresh("inbox") && this.#threads.hasEmptyInbox;
   }
   /**
    * Whether the `Opening` shows that the user has no scheduled messages in the group. True at most once, because
    * the push about what other devices schedule can be lost.
    */
   async hasNothingScheduled() {
-    return await this.#has("nothingScheduled") && this.#parts.delete("nothingScheduled");
+    return await this.#isFresh("nothingScheduled") && this.#parts.delete("nothingScheduled");
   }
-  async #has(part) {
+  async #isFresh(part) {
     await void 0;
     await this.activation;
     return this.#parts.has(part) && Math.abs(Date.now() - this.#arrivedAt) < OPENING_FRESH_MS;
@@ -21723,13 +21593,6 @@ var ReadPosition = class {
   get cursor() {
     return this.#roster.cursors.get(this.#hooks.me() ?? "");
   }
-  /** Marks the group as read up to `seq`. Resolves when a server has accepted this position or a later one. */
-  read(seq) {
-    return ignorable(this.#mark(seq, false));
-  }
-  seen(seq, keepsMentions) {
-    void ignorable(this.#mark(seq, true, keepsMentions));
-  }
   seenMentions(seqs2) {
     if (this.#hooks.mayWatch()) return;
     const unread = this.#unreadMentions().filter(({ seq: seq2 }) => seqs2.includes(seq2));
@@ -21756,7 +21619,8 @@ var ReadPosition = class {
    */
   showWaiting() {
     const [mark, me, before] = [this.#outbox.mark, this.#hooks.me(), this.cursor];
-    if (mark === void 0 || me === void 0 || !this.#move(Math.min(mark.record.seq, this.#timeline.tip))) return;
+    if (mark === void 0 || me === void 0 || !this.#moveCursor(Math.min(mark.record.seq, this.#timeline.tip)))
+      return;
     const moved2 = this.cursor;
     mark.done.catch((error) => {
       if (this.cursor !== moved2 || error.code === LocalCode.Closed && error.message !== OTHER_HISTORY.message) return;
@@ -21770,7 +21634,8 @@ var ReadPosition = class {
   forget() {
     this.isKnown = this.isMarked = false;
   }
-  async #mark(seq, canWait, keepsMentions = false) {
+  /** Marks the group as read up to `seq`. Resolves when a server has accepted this position or a later one. */
+  async mark(seq, { canWait = false, keepsMentions = false } = {}) {
     if (this.#hooks.mayWatch()) return;
     let mark = this.#outbox.mark;
     const { seq: waiting = 0, mentionsTo: waitingMentions = waiting } = this.#outbox.mark?.record ?? {};
@@ -21787,7 +21652,7 @@ var ReadPosition = class {
     const isAway = this.#hooks.isAway();
     if (!canWait || isAway) this.#outbox.hurry(canWait);
     const accepted = () => {
-      this.#move(seq);
+      this.#moveCursor(seq);
       this.#hooks.accepted(this.#entryAt(seq)?.seq === seq);
     };
     await mark.done.then(accepted, unlessOtherHistory);
@@ -21795,7 +21660,7 @@ var ReadPosition = class {
   #entryAt(seq) {
     return this.#timeline.entries.findLast((one) => one.seq <= seq);
   }
-  #move(seq) {
+  #moveCursor(seq) {
     if (this.#hooks.mayWatch()) return false;
     const [me, entry] = [this.#hooks.me(), this.#entryAt(seq)];
     if (!me || !entry || !this.#roster.cursor(me, { seq, count: entry.count, atAll: entry.atAll })) return false;
@@ -21850,7 +21715,7 @@ var ResponseRequests = class {
     }
     this.askNewest(head);
     this.#session = session;
-    this.#kick();
+    void this.#run();
   }
   detach() {
     this.#session = void 0;
@@ -21883,14 +21748,12 @@ var ResponseRequests = class {
     const added = [];
     for (let end2 = to; end2 >= from; end2 -= RESPONSES_MAX) added.push({ from: Math.max(from, end2 - RESPONSES_MAX + 1), to: end2 });
     this.#ranges = [...others, ...added];
-    this.#kick();
-  }
-  #kick() {
-    if (!this.#running) void this.#run();
+    void this.#run();
   }
   async #run() {
+    if (this.#running) return;
     this.#running = true;
-    let attempt2 = 0;
+    let attempt = 0;
     try {
       for (; ; ) {
         const [session, range, view] = [this.#session, this.#ranges[0], this.#view()];
@@ -21899,7 +21762,7 @@ var ResponseRequests = class {
         const value = create2(GetResponsesSchema, { group: this.#group, from: BigInt(range.from), to: BigInt(range.to) });
         try {
           const answer = await session.request({ case: "getResponses", value }, "responses");
-          attempt2 = 0;
+          attempt = 0;
           this.#ranges = this.#ranges.filter((one) => one !== range);
           view.respond(answer, asked);
         } catch (thrown) {
@@ -21907,8 +21770,8 @@ var ResponseRequests = class {
           if (!session.alive) {
             if (this.#session === session) return;
           } else if (error.temporary) {
-            const wait = Math.max(error.retryAfterMs, fullJitter(attempt2++, this.#random));
-            await new Promise((resolve) => setTimeout(resolve, wait));
+            const wait = Math.max(error.retryAfterMs, fullJitter(attempt++, this.#random));
+            await sleep(wait);
           } else if (error.code === Code.TooLarge && range.from < range.to) {
             const middle = Math.floor((range.from + range.to) / 2);
             this.#ranges = this.#ranges.flatMap((one) => one === range ? [{ ...one, from: middle + 1 }, { ...one, to: middle }] : [one]);
@@ -21936,7 +21799,7 @@ init_client_pb();
 init_limits();
 
 // src/platform/platform.ts
-function pause2() {
+function pause() {
   const { scheduler } = globalThis;
   return scheduler?.yield?.() ?? new Promise((resolve) => setTimeout(resolve));
 }
@@ -22015,13 +21878,13 @@ var Sync = class {
   /** Begins the timeline again with the newest page. */
   readAgain() {
     const { tip } = this.timeline;
-    this.#reset();
+    this.reset();
     this.#want(tip);
   }
   /** Uses a new session. `activated` is the answer for this group in its Welcome, if there is one. */
   async attach(session, activated, withOpening = true) {
     this.#session = session;
-    for (let attempt2 = 0; this.#session === session; attempt2++) {
+    for (let attempt = 0; this.#session === session; attempt++) {
       try {
         activated ??= await session.request(
           { case: "activate", value: { groups: [this.resume(withOpening)] } },
@@ -22037,7 +21900,7 @@ var Sync = class {
         if (!error.temporary && session.alive) return void this.#hooks.refused(error);
         this.#hooks.error(error);
         if (!error.temporary) return void 0;
-        await this.#wait(attempt2, error);
+        await this.#wait(attempt, error);
       }
     }
     if (this.#session !== session || activated === void 0) return void 0;
@@ -22052,7 +21915,7 @@ var Sync = class {
       this.deleted = void 0;
       this.#ahead = [];
       this.#hooks.replaced();
-      this.#reset();
+      this.reset();
     }
     this.#visibleFrom = Number(activated.visibleFrom);
     const before = this.keepFor;
@@ -22090,7 +21953,7 @@ var Sync = class {
   }
   /** Gives a new timeline its first messages, if its newest entries are mostly events, edits, recalls and replies. */
   async fill() {
-    for (let attempt2 = 0; ; attempt2++) {
+    for (let attempt = 0; ; attempt++) {
       while (this.#older !== void 0) await this.#older.catch(() => {
       });
       const { entries, started, room } = this.timeline;
@@ -22111,7 +21974,7 @@ var Sync = class {
         const error = asError(thrown);
         if (session?.alive !== true) return;
         if (!error.temporary) return this.#hooks.error(error);
-        await this.#wait(attempt2, error);
+        await this.#wait(attempt, error);
       }
     }
   }
@@ -22150,7 +22013,7 @@ var Sync = class {
       try {
         const batch2 = { from: end2 - kept.length, to: end2 - 1, entries: kept, proven: true };
         const changes2 = hasSkipped ? await this.#hooks.keptChanges(batch2.from, batch2.to) : [];
-        this.#hooks.prepended(prepend(batch2, await verifyOlder(batch2, pause2), changes2));
+        this.#hooks.prepended(prepend(batch2, await verifyOlder(batch2, pause), changes2));
         return !this.complete;
       } catch {
       }
@@ -22159,7 +22022,7 @@ var Sync = class {
     if (session === void 0) return false;
     const slice = await this.#history(session, { before: end2, limit, backward: true });
     const batch = batchOf(slice);
-    const verified = await verifyOlder(batch, pause2);
+    const verified = await verifyOlder(batch, pause);
     const changes = hasSkipped ? await this.#latestChanges(session, verified.filter(isMessage2).map(({ header }) => header.seq)) : [];
     if (!this.timeline.started || this.timeline.first !== before) return !this.complete;
     if (slice.gone && slice.entries.length === 0) this.#floor = before - 1;
@@ -22204,9 +22067,9 @@ var Sync = class {
   /** Returns false if entries are missing or the chain does not match. Fetching then finds the reason. */
   #append(batch) {
     try {
-      const outcome2 = this.timeline.append(batch);
-      if (outcome2.gap) return false;
-      this.#appended(batch, outcome2.entries);
+      const outcome = this.timeline.append(batch);
+      if (outcome.gap) return false;
+      this.#appended(batch, outcome.entries);
       return true;
     } catch {
       return false;
@@ -22236,11 +22099,11 @@ var Sync = class {
           }
           if (error.code === LocalCode.Chain || error.code === Code.Gone) {
             this.#hooks.error(error);
-            this.#reset();
+            this.reset();
             if (++this.#broken >= CHAIN_TRIES) return;
             await this.#wait(tries++, error);
           } else if (error.temporary) {
-            if (this.timeline.started && this.timeline.tip < this.archived) this.#reset();
+            if (this.timeline.started && this.timeline.tip < this.archived) this.reset();
             await this.#wait(refused++, error);
           } else {
             return this.#hooks.error(error);
@@ -22258,7 +22121,7 @@ var Sync = class {
   async #page(session) {
     const missing = this.timeline.started ? this.#target - this.timeline.tip : 0;
     const skips = this.#hooks.wanted().stayAtEnd && missing > FIRST_PAGE;
-    if (!skips && missing > CATCH_UP_ENTRIES) this.#reset();
+    if (!skips && missing > CATCH_UP_ENTRIES) this.reset();
     if (skips || !this.timeline.started) {
       if (this.#target === 0) {
         this.timeline.start({ from: 1, to: 0, entries: [] });
@@ -22268,7 +22131,7 @@ var Sync = class {
       if (this.#session !== session) return;
       const batch2 = batchOf(slice2);
       if (batch2.from < 1 || batch2.to < batch2.from) return;
-      if (this.timeline.started) this.#reset();
+      if (this.timeline.started) this.reset();
       if (slice2.gone) this.#floor = Math.max(this.#floor, batch2.from - 1);
       this.#appended(batch2, this.timeline.start(batch2));
       return;
@@ -22279,9 +22142,9 @@ var Sync = class {
     if (slice.gone) throw FolkmootError.of(Code.Gone);
     const batch = batchOf(slice);
     if (batch.to < batch.from) return;
-    const outcome2 = this.timeline.append(batch);
-    if (outcome2.gap) throw protocolError(`it sent a page from ${batch.from} instead of ${after + 1}`);
-    this.#appended(batch, outcome2.entries);
+    const outcome = this.timeline.append(batch);
+    if (outcome.gap) throw protocolError(`it sent a page from ${batch.from} instead of ${after + 1}`);
+    this.#appended(batch, outcome.entries);
   }
   #appended(batch, entries) {
     if (entries.length === 0) return;
@@ -22289,30 +22152,21 @@ var Sync = class {
     this.#hooks.appended(entries);
     if (this.#session && entries.some(({ settings }) => (settings?.keepFor ?? settings?.keepMessages) !== void 0)) void this.attach(this.#session, void 0, false);
   }
-  async #history(session, ask2) {
-    const value = create2(HistorySchema, {
-      group: this.#group,
-      after: BigInt(ask2.after ?? 0),
-      before: BigInt(ask2.before ?? 0),
-      limit: ask2.limit,
-      backward: ask2.backward ?? false
-    });
+  async #history(session, { after = 0, before = 0, limit = PAGE, backward = false }) {
+    const value = { group: this.#group, after: BigInt(after), before: BigInt(before), limit, backward };
     const slice = await session.request({ case: "history", value }, "log");
     this.#see(slice.head);
     return slice;
   }
-  /** Empties the timeline of a client that has stopped. */
-  forget() {
-    this.#reset();
-  }
-  #reset() {
+  /** Empties the timeline. */
+  reset() {
     this.timeline.reset();
     this.#isFilled = false;
     this.#hooks.reset();
   }
-  #wait(attempt2, error) {
-    const ms = Math.max(error?.retryAfterMs ?? 0, fullJitter(attempt2, this.#hooks.random));
-    return new Promise((resolve) => setTimeout(resolve, ms));
+  #wait(attempt, error) {
+    const ms = Math.max(error?.retryAfterMs ?? 0, fullJitter(attempt, this.#hooks.random));
+    return sleep(ms);
   }
 };
 
@@ -22320,7 +22174,7 @@ var Sync = class {
 init_entry();
 init_ids();
 init_limits();
-var attempt = (of) => of.clientMsgId.length === 0 ? "" : `${of.sender} ${of.device} ${clientMsgIdText(of.clientMsgId)}`;
+var messageKey = (of) => of.clientMsgId.length === 0 ? "" : `${of.sender} ${of.device} ${clientMsgIdText(of.clientMsgId)}`;
 var TentativeMessages = class {
   #entries = /* @__PURE__ */ new Map();
   /** The tentative messages, ordered by time. */
@@ -22332,15 +22186,15 @@ var TentativeMessages = class {
     for (const sealed of push.entries) {
       const entry = readEntry(sealed);
       const isOwn = outgoing.some(({ clientMsgId }) => clientMsgId && sameBytes(clientMsgId, entry.clientMsgId));
-      if (!isOwn && this.#entries.size < TENTATIVE_MAX) this.#entries.set(attempt(entry), entry);
+      if (!isOwn && this.#entries.size < TENTATIVE_MAX) this.#entries.set(messageKey(entry), entry);
     }
     for (const { sender, device, clientMsgId } of push.settled) {
-      this.#entries.delete(attempt({ sender: userIdText(sender), device, clientMsgId }));
+      this.#entries.delete(messageKey({ sender: userIdText(sender), device, clientMsgId }));
     }
   }
   /** Removes the tentative message that this entry of the log commits. Returns whether there was one. */
   committed(entry) {
-    return this.#entries.size > 0 && this.#entries.delete(attempt(entry));
+    return this.#entries.size > 0 && this.#entries.delete(messageKey(entry));
   }
   clear() {
     this.#entries.clear();
@@ -22371,7 +22225,7 @@ var Threads = class extends Emitter {
   #isUsed = false;
   #isLoaded = false;
   #isStale = false;
-  #isAsking = false;
+  #isFetching = false;
   /** The server's last response. Undefined while a newer one is needed or in flight. */
   #answer;
   /** The entries up to this seq were counted in an `Opening`. */
@@ -22397,7 +22251,7 @@ var Threads = class extends Emitter {
   get followed() {
     if (!this.#isUsed) {
       this.#isUsed = true;
-      void this.#ask();
+      void this.#fetch();
     }
     return this.#followed;
   }
@@ -22438,10 +22292,10 @@ var Threads = class extends Emitter {
     const { root, follow } = record;
     const accepted = () => {
       if (follow !== void 0) this.#states.set(root, { ...this.#stateOf(root), off: !follow });
-      this.#show();
+      this.#publish();
     };
-    this.#show();
-    done2.then(accepted, () => this.#show());
+    this.#publish();
+    done2.then(accepted, () => this.#publish());
   }
   /** @internal Whether the server's latest answer has neither threads nor mentions. */
   get hasEmptyInbox() {
@@ -22465,7 +22319,7 @@ var Threads = class extends Emitter {
     }
     this.#countedTo = Number(opening?.info?.head?.seq ?? 0);
     this.#isStale = false;
-    this.#take(inbox, forgetMarks);
+    this.#applyInbox(inbox, forgetMarks);
   }
   /**
    * @internal Refreshes the threads if these new entries can change a count. If they make the user follow a thread, the
@@ -22482,40 +22336,40 @@ var Threads = class extends Emitter {
   refresh() {
     this.#isStale = true;
     this.#answer = this.#forgetMarks = void 0;
-    if (this.#isUsed) void this.#ask();
+    if (this.#isUsed) void this.#fetch();
     else this.#isLoaded = false;
   }
-  async #ask() {
-    if (this.#isAsking) return;
-    this.#isAsking = true;
+  async #fetch() {
+    if (this.#isFetching) return;
+    this.#isFetching = true;
     while (this.#isStale && this.#session?.alive) {
       this.#isStale = false;
-      let pause3 = LIST_PAUSE_MS;
+      let pause2 = LIST_PAUSE_MS;
       try {
         const value = create2(GetInboxSchema, { groups: [groupIdBytes(this.#group)] });
         const forgetMarks = this.#marks.asking(this.#group);
         const inbox = await this.#session.request({ case: "getInbox", value }, "inbox");
-        if (inbox.unknown.length > 0) [this.#isStale, pause3] = [true, LIST_RETRY_MS];
-        else this.#take(inbox, forgetMarks);
+        if (inbox.unknown.length > 0) [this.#isStale, pause2] = [true, LIST_RETRY_MS];
+        else this.#applyInbox(inbox, forgetMarks);
       } catch (thrown) {
         if (asError(thrown).temporary) this.#isStale = true;
-        if (this.#session?.alive) pause3 = LIST_RETRY_MS;
+        if (this.#session?.alive) pause2 = LIST_RETRY_MS;
       }
-      await new Promise((resolve) => setTimeout(resolve, pause3));
+      await new Promise((resolve) => setTimeout(resolve, pause2));
     }
-    this.#isAsking = false;
+    this.#isFetching = false;
   }
-  #take(inbox, forgetMarks) {
+  #applyInbox(inbox, forgetMarks) {
     if (!this.#isStale) this.#answer = inbox;
     this.#states = new Map(inbox.groups[0]?.threads.map((state) => [Number(state.root), state]));
     this.#isLoaded = true;
     forgetMarks();
-    this.#show();
+    this.#publish();
   }
   #stateOf(root) {
     return this.#states.get(root) ?? create2(ThreadStateSchema, { root: BigInt(root) });
   }
-  #show() {
+  #publish() {
     const roots = [...this.#states.keys(), ...this.#marks.newlyFollowed(this.#group)];
     this.#followed = new Map(roots.map((root) => [root, this.#marks.apply(this.#group, this.#stateOf(root))]));
     this.emit("change", this.#followed);
@@ -22527,7 +22381,7 @@ init_limits();
 init_own_values();
 var UnreadCount = class {
   #inputs = [];
-  #gone = 0;
+  #expiredOrRecalled = 0;
   /** The running count up to which all messages have expired. */
   #floor = 0;
   /** The running counts of later messages whose timers have ended, by seq. */
@@ -22552,9 +22406,9 @@ var UnreadCount = class {
       this.#inputs = inputs;
       for (const [seq, count] of this.#expired) if (count <= read2) this.#expired.delete(seq);
       const gone = /* @__PURE__ */ new Set([...this.#expired.keys(), ...recalledSeqs(read2, entries)]);
-      this.#gone = [...gone].filter((seq) => !isHidden2(kept, seq)).length;
+      this.#expiredOrRecalled = [...gone].filter((seq) => !isHidden2(kept, seq)).length;
     }
-    return Math.max(0, head - read2 - hiddenUnread(kept, read2) - this.#gone);
+    return Math.max(0, head - read2 - hiddenUnread(kept, read2) - this.#expiredOrRecalled);
   }
 };
 function recalledSeqs(read2, entries) {
@@ -22590,7 +22444,6 @@ var Group = class extends GroupLive {
   opening;
   /** @internal */
   outbox;
-  #bytes;
   #timeline;
   #sync;
   #position;
@@ -22598,8 +22451,6 @@ var Group = class extends GroupLive {
   #settings;
   #live;
   #unread = new UnreadCount();
-  #own;
-  #need;
   /** The draft and the notices that the application knows. */
   #draft = "";
   #notices = [];
@@ -22607,7 +22458,6 @@ var Group = class extends GroupLive {
   #rows;
   #tentative = new TentativeMessages();
   #store;
-  #user;
   #changed;
   #advanced;
   /** Resolves when the group has its messages and its draft from the store. */
@@ -22624,13 +22474,9 @@ var Group = class extends GroupLive {
   constructor(bytes2, options, incoming) {
     super(bytes2, options);
     this.incoming = incoming;
-    this.#bytes = bytes2;
     this.#store = options.store;
-    this.#own = options.own;
-    this.#need = options.need;
     this.#timeline = new Timeline(options.maxEntries);
     this.outbox = new GroupOutbox(this.id, options.outbox, this.#timeline);
-    this.#user = options.user;
     this.#changed = () => this.watching || options.changed();
     this.#advanced = () => this.watching || options.advanced();
     this.presence = new PresenceWatch(bytes2, options.random, () => this.emit("presence", this.presence.people));
@@ -22672,7 +22518,7 @@ var Group = class extends GroupLive {
       expiring: {
         id: this.id,
         store: this.#store,
-        now: () => this.#own.now(),
+        now: () => this.options.own.now(),
         entries: () => this.entries,
         drop: (seqs2) => (this.#unread.expire(this.entries, seqs2), this.#timeline.drop(seqs2), this.#view?.drop(seqs2), this.threads.refresh())
       },
@@ -22717,14 +22563,14 @@ var Group = class extends GroupLive {
     };
     this.on("members", activateAsMember);
     this.on("watching", (watching) => watching ? activateAsMember() : options.changed());
-    this.restored = Promise.all([this.#restore(), this.#own.restored]).then(() => {
+    this.restored = Promise.all([this.#restore(), this.options.own.restored]).then(() => {
     });
   }
   /** The loaded messages as users see them, with edits and recalls applied. */
   get view() {
     if (this.#view === void 0) {
       this.#view = new View();
-      if (!this.#own.isKnown || this.#own.get(this.id).hidden.length > 0) leaveOutHidden(this.#own, this.id, this.#view);
+      if (!this.options.own.isKnown || this.options.own.get(this.id).hidden.length > 0) leaveOutHidden(this.options.own, this.id, this.#view);
       this.#view.append(this.#timeline.entries, this.#timeline.first);
       this.outbox.fill(this.#view);
       void this.restored.then(() => this.#store && keepResponses(this.#store, this.id, this.view));
@@ -22743,14 +22589,14 @@ var Group = class extends GroupLive {
   }
   /** Whether the timeline includes the oldest entry that this user can read. */
   get complete() {
-    return this.#sync.complete || this.#timeline.started && clearedTo(this.#own.get(this.id)) >= this.#timeline.first - 1;
+    return this.#sync.complete || this.#timeline.started && clearedTo(this.options.own.get(this.id)) >= this.#timeline.first - 1;
   }
   /** Whether a message is in the archive, where it takes no reaction and no pin. */
   isArchived(seq) {
     return seq <= this.#sync.archived;
   }
   /** @internal The first seq that this user can read, and the age at which entries expire. */
-  bounds = () => [Math.max(this.#sync.start, clearedTo(this.#own.get(this.id)) + 1), this.#sync.keepFor];
+  bounds = () => [Math.max(this.#sync.start, clearedTo(this.options.own.get(this.id)) + 1), this.#sync.keepFor];
   get head() {
     return this.#head;
   }
@@ -22789,7 +22635,7 @@ var Group = class extends GroupLive {
   /** Id of this user; undefined before the first connection. */
   get me() {
     const user = this.#session?.welcome.user;
-    return user === void 0 || user.length === 0 ? this.#user() : userIdText(user);
+    return user === void 0 || user.length === 0 ? this.options.user() : userIdText(user);
   }
   /** Seq up to which this user has read on any device; undefined until a server has told it, or a read mark has moved it. */
   get readTo() {
@@ -22799,15 +22645,15 @@ var Group = class extends GroupLive {
   get unread() {
     if (this.watching) return 0;
     const read2 = Math.max(this.#position.cursor?.count ?? 0, Number(this.#sync.deleted?.count ?? 0));
-    return this.#unread.between(read2, this.#head.count, this.entries, this.#own.get(this.id));
+    return this.#unread.between(read2, this.#head.count, this.entries, this.options.own.get(this.id));
   }
   /** What the user has written and not sent, on any device. It survives a reload if the client has a store. */
   get draft() {
-    return this.#own.draft(this.id);
+    return this.options.own.draft(this.id);
   }
   /** The lines that only this user sees, oldest first. */
   get notices() {
-    return this.#own.get(this.id).notices.filter((notice) => notice.until > this.#own.now());
+    return this.options.own.get(this.id).notices.filter((notice) => notice.until > this.options.own.now());
   }
   /**
    * Queues a message. The messages are sent in the order of the calls, in all tabs. `mentions` are user ids, `replyTo` is the seq of
@@ -22871,7 +22717,8 @@ var Group = class extends GroupLive {
   }
   /**
    * Removes a message that waits or has failed, and recalls it if an attempt has arrived. Returns false if a server has
-   * confirmed it. Also returns false for a red packet that may be paid: that is removed, and fails with `outcome_unknown`.
+   * confirmed it. A red packet or a command for a bot (a text that begins with "/") cannot be recalled. If it may have been
+   * sent, which a client with a store can never rule out, it is removed and fails with `outcome_unknown`, and the result is false.
    */
   cancel(outgoing) {
     return this.outbox.with("cancel", outgoing);
@@ -22883,18 +22730,18 @@ var Group = class extends GroupLive {
    */
   setDraft(text) {
     this.#draft = text;
-    this.#own.write(this.id, text);
+    this.options.own.write(this.id, text);
   }
   /** Deletes all current messages for this user, on all devices. Nobody else notices. */
   async clear() {
     if (this.#head.seq === 0) await this.info();
-    this.#own.take(await this.requestQueue.keep({ clearTo: BigInt(this.#head.seq) }));
+    this.options.own.take(await this.requestQueue.keep({ clearTo: BigInt(this.#head.seq) }));
   }
   /** @internal The user keeps something else about this group. */
   kept(hidden) {
-    if (hidden && this.#view !== void 0) leaveOutHidden(this.#own, this.id, this.#view);
+    if (hidden && this.#view !== void 0) leaveOutHidden(this.options.own, this.id, this.#view);
     if (this.#draft !== this.draft) this.emit("draft", this.#draft = this.draft);
-    const { notices } = this.#own.get(this.id);
+    const { notices } = this.options.own.get(this.id);
     if (this.#notices === notices) return;
     this.#notices = notices;
     this.emit("notices", this.notices);
@@ -22931,11 +22778,11 @@ var Group = class extends GroupLive {
   }
   /** Changes settings of the group. Resolves when a server has accepted this. Rejects after 30 seconds without success. */
   async set(change) {
-    await this.#refreshSettings(this.requestQueue.set(changeToWire(change)));
+    await this.#refreshSettings(this.requestQueue.add({ case: "changeSettings", value: { group: this.idBytes, change: changeToWire(change) } }, "sent"));
   }
   /** Replaces your own data of the group: at most 1 KiB as JSON; null removes it. For admins. Resolves and rejects like `set`. */
   async setData(data) {
-    await this.#refreshSettings(this.requestQueue.setData(dataToWire(data)));
+    await this.#refreshSettings(this.requestQueue.add({ case: "setGroupData", value: { group: this.idBytes, data: dataToWire(data) } }, "sent"));
   }
   async #refreshSettings(change) {
     await change?.finally(() => this.opening.outdate("settings"));
@@ -22949,7 +22796,7 @@ var Group = class extends GroupLive {
    * `folder` has at most 32 characters; an empty one takes the group out of its folder. `unreadFrom` goes with `markedUnread`.
    */
   setOwn(change) {
-    return changeOwn(this.#own, this.requestQueue, this.#settings, this.id, change);
+    return changeOwn(this.options.own, this.requestQueue, this.#settings, this.id, change);
   }
   /** Loads `limit` older entries, and more until 50 are messages outside of threads, at most 5,000. Returns whether there may be more. Rejects with a FolkmootError. */
   loadOlder(limit) {
@@ -22960,7 +22807,7 @@ var Group = class extends GroupLive {
    * Resolves when a server has accepted this, even if the client has to reconnect first. With a store, the mark survives a reload.
    */
   markRead(seq = this.tip?.seq ?? 0) {
-    return this.#position.read(seq);
+    return ignorable(this.#position.mark(seq));
   }
   /**
    * As `markRead`, for a screen that shows new messages. In a large group,
@@ -22968,7 +22815,7 @@ var Group = class extends GroupLive {
    * With `keepMentions`, the mentions stay unread until `markMentionsSeen` names them.
    */
   markSeen(seq = this.tip?.seq ?? 0, { keepMentions = false } = {}) {
-    this.#position.seen(seq, keepMentions);
+    void ignorable(this.#position.mark(seq, { canWait: true, keepsMentions: keepMentions }));
   }
   /**
    * Marks the mentions in these messages or replies as read, and moves no read position. Pass all that are on the screen:
@@ -22976,10 +22823,6 @@ var Group = class extends GroupLive {
    */
   markMentionsSeen(seqs2) {
     this.#position.seenMentions(seqs2);
-  }
-  /** @internal */
-  sendMark() {
-    this.outbox.hurry(true);
   }
   /** Reads how far these users have read. Without `users`, it reads the cursors of all members of a small group. */
   async refreshCursors(users = []) {
@@ -23036,7 +22879,7 @@ var Group = class extends GroupLive {
   }
   /** @internal Forgets what the store of another user had. */
   forget() {
-    this.#sync.forget();
+    this.#sync.reset();
   }
   /** @internal */
   report(error) {
@@ -23091,7 +22934,7 @@ var Group = class extends GroupLive {
     if (this.#session !== session) return;
     this.outbox.checkedIn = answer && session;
     this.#outside = answer === void 0;
-    if (answer !== void 0) void this.#readState(session, answer, isEncrypted(this.#bytes) ? void 0 : answer.opening);
+    if (answer !== void 0) void this.#readState(session, answer, isEncrypted(this.idBytes) ? void 0 : answer.opening);
   }
   /** Reads what the log and the `Opening` do not contain, after the server has activated the group. */
   async #readState(session, answer, opening) {
@@ -23112,7 +22955,7 @@ var Group = class extends GroupLive {
   }
   /** A request for the row notes a delivery in a small group. Only the gate knows which line an encrypted one may show. */
   get #computesRow() {
-    return (this.memberCount ?? 0) > DELIVERY_GROUP && !isEncrypted(this.#bytes);
+    return (this.memberCount ?? 0) > DELIVERY_GROUP && !isEncrypted(this.idBytes);
   }
   /** @internal Stops using the session, which has ended. */
   detach() {
@@ -23148,15 +22991,15 @@ var Group = class extends GroupLive {
         return this.#sync.behind(body.value.head);
       case "rowsChanged": {
         const { rows } = body.value;
-        const changed3 = this.#roster.rows(rows);
+        const changed2 = this.#roster.rows(rows);
         this.#settings.rows(rows, this.me);
         const applicants = this.#live.current.value?.applicants;
         this.#live.rows(rows);
         const mayBeAdmin = (this.members.get(this.me ?? "")?.role ?? 3 /* ADMIN */) >= 3 /* ADMIN */;
         if (mayBeAdmin && this.#live.current.value?.applicants !== applicants) this.#advanced();
-        if (changed3.cursors) this.emit("cursors", this.#roster.cursors);
-        if (changed3.members && this.#computesRow) this.#advanced();
-        if (changed3.members) this.emit("members", this.#roster.members);
+        if (changed2.cursors) this.emit("cursors", this.#roster.cursors);
+        if (changed2.members && this.#computesRow) this.#advanced();
+        if (changed2.members) this.emit("members", this.#roster.members);
         return;
       }
       case "responsesChanged":
@@ -23174,7 +23017,8 @@ var Group = class extends GroupLive {
       case "signals":
         return this.takeSignals(body.value);
       case "tentative":
-        return this.#tell(body.value);
+        this.#tentative.take(body.value, this.outgoing);
+        return this.emit("tentative", this.tentative);
       case "accessLost":
         this.#setLost(FolkmootError.of(body.value.code));
     }
@@ -23184,7 +23028,7 @@ var Group = class extends GroupLive {
     if (why?.code === Code.NotFound && this.#session && (this.#store || this.entries.length > 0)) {
       forgetIfDeleted(this.#session, [this.id], () => {
         this.#forgetHistory();
-        this.#sync.forget();
+        this.#sync.reset();
       });
     }
     if (why !== void 0) this.loseAccess(why, () => this.#outside && this.#session && this.attach(this.#session));
@@ -23194,7 +23038,7 @@ var Group = class extends GroupLive {
   /** @internal Stops this group for good. The outbox goes on, and all else that waits for a session fails with `why`. */
   shut(why) {
     this.#stopped = this.outbox.refusal = why;
-    this.sendMark();
+    this.outbox.hurry(true);
     this.detach();
     this.requestQueue.close(why);
   }
@@ -23205,11 +23049,7 @@ var Group = class extends GroupLive {
   /** @internal */
   need() {
     if (this.#stopped !== void 0) throw this.#stopped;
-    return this.#session ?? this.#need();
-  }
-  #tell(push) {
-    this.#tentative.take(push, this.outgoing);
-    this.emit("tentative", this.tentative);
+    return this.#session ?? this.options.need();
   }
   #appended(entries) {
     let members = false;
@@ -23329,22 +23169,17 @@ var Own = class {
   #oldDrafts = /* @__PURE__ */ new Map();
   #since = hlcText(0n);
   #session;
-  #first = new FirstPage();
+  #feed = new ChangeFeed({ session: () => this.#session, restored: () => this.restored, update: (session) => this.#askAll(session) });
   /** Opens the drafts of encrypted conversations. */
   #open;
   #learn;
-  #asking = false;
-  /** Changes may have been missed. */
-  #stale = false;
-  /** The server may have lost changes. */
-  #isDoubted = false;
   #timer;
   #saved = Promise.resolve();
   /** `Folkmoot` makes it. */
-  constructor(store, changed3, open) {
+  constructor(store, changed2, open) {
     this.#open = open;
     this.#store = store;
-    this.#changed = changed3;
+    this.#changed = changed2;
     this.known = new Promise((resolve) => {
       this.#learn = () => {
         this.isKnown = true;
@@ -23391,7 +23226,7 @@ var Own = class {
   }
   /** Replaces everything with what the server has. Deleted seqs that it has lost would hide new messages. */
   readAgain() {
-    this.#isDoubted = true;
+    this.#feed.isDoubted = true;
     void this.#ask();
   }
   #take(states) {
@@ -23415,7 +23250,7 @@ var Own = class {
   }
   /** Returns what Hello asks for. */
   asking() {
-    return this.#isDoubted ? void 0 : this.#first.ask(hlc(this.#since));
+    return this.#feed.helloRequest(hlc(this.#since));
   }
   attach(session) {
     this.#session = session;
@@ -23427,11 +23262,11 @@ var Own = class {
     clearTimeout(this.#timer);
   }
   async #restore() {
-    const [kept, drafts] = await Promise.all([this.#store?.own(), this.#store?.drafts()]);
+    const [kept, drafts] = await Promise.all([this.#store?.list("own"), this.#store?.drafts()]);
     if (kept !== void 0) {
       const { since, groups } = JSON.parse(kept);
       this.#since = since;
-      this.#isDoubted ||= groups.some(([group, { notices }]) => isSelfGroup(group) && notices.length > 0);
+      this.#feed.isDoubted ||= groups.some(([group, { notices }]) => isSelfGroup(group) && notices.length > 0);
       for (const [group, value] of groups) if (this.#values.take(group, value)) this.#changed(group, value.hidden.length > 0, value.joinRefusal !== void 0);
       this.#learn();
     }
@@ -23443,49 +23278,26 @@ var Own = class {
   }
   /** Asks for what has changed, and saves the drafts. `first`: the first page, from Welcome. */
   async #ask(first) {
-    this.#first.keep(this.#isDoubted ? void 0 : first);
-    this.#stale = true;
-    if (this.#asking) return;
-    this.#asking = true;
-    await this.restored;
-    try {
-      while (this.#stale && this.#session !== void 0) {
-        this.#stale = false;
-        try {
-          await this.#askAll(this.#session);
-          this.#saveAfter(0);
-        } catch (thrown) {
-          const error = asError(thrown);
-          if (!error.temporary || error.code === LocalCode.Disconnected) return;
-          this.#stale = true;
-          await new Promise((resolve) => setTimeout(resolve, Math.max(error.retryAfterMs, LIST_RETRY_MS)));
-        }
-      }
-    } finally {
-      this.#asking = false;
-      this.#learn();
-    }
+    this.#feed.setFirstPage(first);
+    await this.#feed.refresh();
+    this.#learn();
   }
   async #askAll(session) {
-    if (this.#isDoubted) {
-      this.#isDoubted = false;
+    if (this.#feed.isDoubted) {
+      this.#feed.isDoubted = false;
       this.#since = hlcText(0n);
       this.#values.doubt();
     }
     const since = hlc(this.#since);
-    let [page, latest] = [new Uint8Array(), since];
-    for (let pages = 0; pages < LIST_PAGES; pages++) {
-      const first = pages === 0 ? this.#first.take(since) : void 0;
-      if (first !== void 0) await this.#open?.({ case: "own", value: first });
-      const answer = first ?? await session.request({ case: "getOwn", value: { since, page } }, "own");
-      this.take(answer);
-      if (answer.since > latest) latest = answer.since;
-      page = answer.next;
-      if (page.length === 0) break;
-    }
+    const request = (page) => session.request({ case: "getOwn", value: { since, page } }, "own");
+    const latest = await this.#feed.readPages(since, request, async (value, isFromWelcome) => {
+      if (isFromWelcome) await this.#open?.({ case: "own", value });
+      this.take(value);
+    });
     this.#take(this.#values.unconfirmed);
     this.#since = hlcText(latest);
     this.#keep();
+    this.#saveAfter(0);
   }
   #saveAfter(ms) {
     clearTimeout(this.#timer);
@@ -23519,7 +23331,7 @@ var Own = class {
     }
   }
   #keep() {
-    void this.#store?.keepOwn(JSON.stringify({ since: this.#since, groups: [...this.#values.groups] }));
+    void this.#store?.keepList("own", JSON.stringify({ since: this.#since, groups: [...this.#values.groups] }));
   }
   /** Writes only the latest text: the user types faster than some devices write. */
   async #keepDraft(group) {
@@ -23699,9 +23511,8 @@ var People = class {
 init_browser();
 
 // src/push.ts
-init_esm();
+init_backoff();
 init_errors();
-init_push_pb();
 init_ids();
 init_limits();
 var bytes = (key) => new Uint8Array(key ?? new ArrayBuffer(0));
@@ -23719,7 +23530,7 @@ var Push = class {
    */
   async subscribe(registration, settings = {}) {
     this.#registration = registration;
-    const { key } = await this.#offer();
+    const { key } = await this.#patiently(() => this.#session().request({ case: "getPush", value: {} }, "pushOffer"));
     const { pushManager } = registration;
     let subscription = await pushManager.getSubscription();
     if (subscription !== null && !sameBytes(bytes(subscription.options.applicationServerKey), key)) {
@@ -23737,7 +23548,7 @@ var Push = class {
   async register(token, { unencrypted = false, ...settings } = {}) {
     if (!settings.key?.length && !unencrypted) {
       const why = "without a key, the push service reads names and texts: pass a stored `newPushKey()` as `key`, or accept that with `unencrypted: true`";
-      throw new FolkmootError(Code.Invalid, "invalid", why, false);
+      throw refusalError(Code.Invalid, why);
     }
     if ("apns" in token) return this.#set({ ...settings, service: { case: "apns", value: token.apns } });
     if ("fcm" in token) return this.#set({ ...settings, service: { case: "fcm", value: token.fcm } });
@@ -23747,27 +23558,17 @@ var Push = class {
   async remove(registration = this.#registration) {
     const subscription = await registration?.pushManager.getSubscription();
     await subscription?.unsubscribe();
-    await this.#session().request({ case: "setPush", value: create2(SetPushSchema) }, "ok");
-  }
-  #offer() {
-    return this.#patiently(() => this.#session().request({ case: "getPush", value: create2(GetPushSchema) }, "pushOffer"));
+    await this.#session().request({ case: "setPush", value: {} }, "ok");
   }
   async #set(target) {
-    const value = create2(SetPushSchema, { target });
-    await this.#patiently(() => this.#session().request({ case: "setPush", value }, "ok"));
+    await this.#patiently(() => this.#session().request({ case: "setPush", value: { target } }, "ok"));
   }
   /** A new cluster supports push notifications after some seconds. */
-  async #patiently(request) {
-    for (let tries = 1; ; tries++) {
-      try {
-        return await request();
-      } catch (thrown) {
-        const error = asError(thrown);
-        const mayHelp = error.code === Code.UnknownRequest || error.temporary && error.code !== LocalCode.Disconnected;
-        if (!mayHelp || tries >= PUSH_TRIES) throw error;
-        await new Promise((resolve) => setTimeout(resolve, Math.max(error.retryAfterMs, LIST_RETRY_MS)));
-      }
-    }
+  #patiently(request) {
+    return withRetries(request, ({ code, temporary, retryAfterMs }, failures) => {
+      const mayHelp = code === Code.UnknownRequest || temporary && code !== LocalCode.Disconnected;
+      return mayHelp && failures < PUSH_TRIES ? Math.max(retryAfterMs, LIST_RETRY_MS) : void 0;
+    });
   }
 };
 
@@ -23782,17 +23583,17 @@ init_limits();
 init_moderator_notice();
 var REPORT_TEXT_MAX = 300;
 var PROOF_MAX = 65536;
-var invalid2 = (why) => new FolkmootError(Code.Invalid, "invalid", why, false);
+var invalid = (why) => refusalError(Code.Invalid, why);
 function checkLength(text) {
   if ([...text].length <= REPORT_TEXT_MAX) return;
-  throw new FolkmootError(Code.TooLarge, "too_large", `the text can have ${REPORT_TEXT_MAX} characters`, false);
+  throw refusalError(Code.TooLarge, `the text can have ${REPORT_TEXT_MAX} characters`);
 }
 function targetToWire(target) {
   if (!("group" in target)) return { user: userIdBytes(target.user) };
   const { group, message, seq = message?.seq ?? 0, quote = message?.text ?? "", withContext = false } = target;
-  if (message !== void 0 && message.seq !== seq) throw invalid2("`seq` is not that of `message`");
+  if (message !== void 0 && message.seq !== seq) throw invalid("`seq` is not that of `message`");
   if (("seq" in target || message !== void 0) && !(Number.isSafeInteger(seq) && seq > 0))
-    throw invalid2("a message is named by its seq");
+    throw invalid("a message is named by its seq");
   const start = [...quote].slice(0, REPORT_QUOTE_MAX).join("");
   const proof = message?.proof !== void 0 && message.proof.length <= PROOF_MAX ? message.proof : void 0;
   return { group: groupIdBytes(group), seq: BigInt(seq), quote: start, proof, withContext };
@@ -23811,7 +23612,7 @@ var Reports = class extends Emitter {
    */
   async send(target, reason, text = "") {
     const number = REPORT_REASONS.indexOf(reason) + 1;
-    if (number === 0) throw invalid2(`the reason must be one of: ${REPORT_REASONS.join(", ")}`);
+    if (number === 0) throw invalid(`the reason must be one of: ${REPORT_REASONS.join(", ")}`);
     checkLength(text);
     const value = create2(SendReportSchema, { ...targetToWire(target), reason: number, text });
     await this.#session().request({ case: "sendReport", value }, "ok");
@@ -23829,7 +23630,7 @@ var Reports = class extends Emitter {
    * `mayAnswer`, which is false afterwards.
    */
   async answer(id, text) {
-    if (text.trim() === "") throw invalid2("an answer needs a text");
+    if (text.trim() === "") throw invalid("an answer needs a text");
     checkLength(text);
     await this.#answer(id, text);
   }
@@ -23852,12 +23653,12 @@ init_session();
 init_backoff();
 
 // src/claims.ts
+init_wire();
 init_blake3();
 init_ids();
 function claimsOf(token) {
   try {
-    const binary = atob((token.split(".")[1] ?? "").replace(/-/g, "+").replace(/_/g, "/"));
-    return { ...JSON.parse(new TextDecoder().decode(Uint8Array.from(binary, (sign) => sign.charCodeAt(0)))) };
+    return { ...JSON.parse(new TextDecoder().decode(base64Decode(token.split(".")[1] ?? ""))) };
   } catch {
     return {};
   }
@@ -23905,15 +23706,15 @@ var StoreOwner = class {
   /** Resolves when the store has saved the latest claim. */
   saved;
   #store;
-  #decide;
-  #known;
+  #resolveVerdict;
+  #owner;
   #claim = {};
-  /** `assumed`: the store has opened without proof, because the client was offline. */
+  /** How far the store is unlocked. `assumed` means that it has opened without proof, because the client was offline. */
   #stage = "locked";
   /** `user` is the option of that name. */
   constructor(store, user) {
     this.#store = store;
-    this.verdict = new Promise((resolve) => this.#decide = resolve);
+    this.verdict = new Promise((resolve) => this.#resolveVerdict = resolve);
     this.restored = store === void 0 ? Promise.resolve() : this.#restore(store, user);
   }
   /** Whether the store is locked until it is known who the client's user is. */
@@ -23922,27 +23723,27 @@ var StoreOwner = class {
   }
   /** Id of the user, from the store or the first session. */
   get user() {
-    return this.isAwaited || this.isForeign ? void 0 : this.#known?.user;
+    return this.isAwaited || this.isForeign ? void 0 : this.#owner?.user;
   }
   async #restore(store, user) {
     await store.lock(this.verdict);
-    [this.#known, this.#claim] = await Promise.all([store.owner(), store.claim()]);
+    [this.#owner, this.#claim] = await Promise.all([store.owner(), store.claim()]);
     const { bearer } = this.#claim;
-    if (this.#known === void 0 && bearer === void 0) {
+    if (this.#owner === void 0 && bearer === void 0) {
       if (!store.isShared && store.problem === void 0) this.#unlock("open");
-    } else if (user !== void 0 && [this.#known?.user, bearer?.subject].includes(user)) {
-      this.#save({ ...this.#claim, isContested: false });
+    } else if (user !== void 0 && [this.#owner?.user, bearer?.subject].includes(user)) {
+      this.#saveClaim({ ...this.#claim, isContested: false });
       this.#unlock("open");
     } else if (user !== void 0 && bearer?.subject !== void 0) {
-      this.#save({ bearer, isContested: true });
+      this.#saveClaim({ bearer, isContested: true });
     }
   }
   #unlock(stage) {
     if (this.isForeign) return;
     this.#stage = stage;
-    this.#decide(true);
+    this.#resolveVerdict(true);
   }
-  #save(claim) {
+  #saveClaim(claim) {
     if (JSON.stringify(claim) === JSON.stringify(this.#claim)) return;
     this.#claim = claim;
     this.saved = this.#store?.rememberClaim(claim);
@@ -23956,12 +23757,12 @@ var StoreOwner = class {
     if (this.#store === void 0 || this.isConfirmed || this.isForeign) return;
     const [bearer, kept] = [bearerOf(token), this.#claim.bearer];
     if (this.#stage === "open") {
-      if (kept === void 0 && this.#known === void 0) this.#save({ bearer, isContested: false });
+      if (kept === void 0 && this.#owner === void 0) this.#saveClaim({ bearer, isContested: false });
       return;
     }
     const match = compareBearers(kept, bearer);
     if (match === "unknown") return;
-    this.#save({ ...this.#claim, isContested: match === "other" });
+    this.#saveClaim({ ...this.#claim, isContested: match === "other" });
     if (match === "same") return this.#unlock("open");
     if (this.#stage === "locked") return;
     this.isForeign = true;
@@ -23977,18 +23778,18 @@ var StoreOwner = class {
    * Call this when the client has stopped. What it has written to a locked store is saved only if its last `attempt`
    * to unlock the store succeeds soon.
    */
-  async stop(attempt2) {
+  async stop(attempt) {
     if (!this.isAwaited) return;
-    if (!this.isForeign) await atMost(TOKEN_PATIENCE_MS + 2 * REACH_DEADLINE_MS, Promise.race([attempt2, this.verdict]));
+    if (!this.isForeign) await atMost(TOKEN_PATIENCE_MS + 2 * REACH_DEADLINE_MS, Promise.race([attempt, this.verdict]));
     this.isForeign ||= this.#stage === "locked";
-    this.#decide(false);
+    this.#resolveVerdict(false);
   }
   /** Ends the session and throws if the store belongs to another user. */
   check(session) {
     if (this.isForeign) return;
     const { cluster, user, visitor } = session.welcome;
     const id = user.length === 0 || visitor ? "" : userIdText(user);
-    const [known, store, bearer] = [this.#known, this.#store, bearerOf(session.token)];
+    const [known, store, bearer] = [this.#owner, this.#store, bearerOf(session.token)];
     const match = compareBearers(this.#claim.bearer, bearer);
     const isOtherUser = known === void 0 ? this.isAwaited && match === "other" : known.user !== id;
     const isOtherCluster = known !== void 0 && known.cluster !== cluster;
@@ -23996,14 +23797,14 @@ var StoreOwner = class {
       session.goodbye();
       this.isForeign = !this.isConfirmed;
       if (isOtherCluster) throw new OtherClusterError(known, cluster, match === "same");
-      this.#save({ ...this.#claim, isContested: true });
+      this.#saveClaim({ ...this.#claim, isContested: true });
       throw otherUserError();
     }
     if (known === void 0) {
-      this.#known = { cluster, user: id };
-      void store?.rememberOwner(this.#known);
+      this.#owner = { cluster, user: id };
+      void store?.rememberOwner(this.#owner);
     }
-    this.#save({ bearer, isContested: false });
+    this.#saveClaim({ bearer, isContested: false });
     this.#unlock("open");
     this.isConfirmed = true;
   }
@@ -24025,9 +23826,9 @@ var Lead = class {
   #claim;
   #leads = false;
   /** Calls `changed` when this tab begins or ceases to lead. */
-  constructor(name, changed3) {
+  constructor(name, changed2) {
     this.#name = name;
-    this.#changed = changed3;
+    this.#changed = changed2;
     this.#stopListening = onFreeze(() => this.#giveUp(), () => void this.join());
   }
   get leads() {
@@ -24094,7 +23895,6 @@ var Tabs = class _Tabs {
   #inUse = /* @__PURE__ */ new Map();
   #sockets = /* @__PURE__ */ new Map();
   #lead;
-  #isLeaderOlder = false;
   #leaderToken;
   #isClosed = false;
   #replaced;
@@ -24124,10 +23924,6 @@ var Tabs = class _Tabs {
     if (!this.leads) return this.#leaderToken;
     const session = this.#hooks.session();
     return session?.welcome.visitor ? session.token : void 0;
-  }
-  /** Whether this tab has to send what waits in the outbox. */
-  get sendsOutbox() {
-    return this.leads || this.#isLeaderOlder;
   }
   /** Returns whether another tab uses the group through this one. */
   uses(group) {
@@ -24202,7 +23998,6 @@ var Tabs = class _Tabs {
       return this.#hooks.connect();
     }
     if (note.kind === "offline") return this.#end("the leading tab is not connected");
-    if (note.kind === "opened") this.#isLeaderOlder = !note.sendsOutbox;
     if (!this.leads) return this.#sockets.get(note.tab)?.hear(note);
     switch (note.kind) {
       case "open":
@@ -24239,7 +24034,7 @@ var Tabs = class _Tabs {
           return;
         case "hello": {
           this.#setAway(tab, request.value.away);
-          const { stamp } = await session.request({ case: "ping", value: { $typeName: "folkmoot.v1.Ping" } }, "pong");
+          const { stamp } = await session.request({ case: "ping", value: {} }, "pong");
           const welcome = create2(WelcomeSchema, { ...session.welcome, stamp, active: [] });
           for (const field of ["changed", "edges", "own", "contacts", "me", "keys"]) delete welcome[field];
           return this.#answer(tab, id, { case: "welcome", value: welcome });
@@ -24420,7 +24215,7 @@ var Folkmoot = class _Folkmoot extends ClientRequests {
   /** The token of the last connection. */
   #lastToken;
   #changedSince = new Uint8Array();
-  #wake;
+  #sleeper = new Sleeper();
   constructor(options) {
     super(options.random);
     this.#options = options;
@@ -24466,7 +24261,7 @@ var Folkmoot = class _Folkmoot extends ClientRequests {
       ...this.#marks,
       list: () => this.#conversations,
       random: this.#random,
-      leads: () => this.#tabs?.sendsOutbox !== false,
+      leads: () => this.#tabs?.leads !== false,
       serves: (group) => this.#gate !== void 0 || !isEncrypted(group),
       // If the group was open before, the server answered that there is no such group. Ask again.
       joined: (group) => this.#session && this.#groups.get(group)?.attach(this.#session),
@@ -24480,11 +24275,7 @@ var Folkmoot = class _Folkmoot extends ClientRequests {
       random: this.#random
     });
     this.#background = new Background({
-      flush: async () => {
-        await this.#storeOpened;
-        const groups = [...this.#groups.values()].map((group) => group.flush());
-        await Promise.all([this.#kept.saveNow(), this.#conversations?.flush(), ...this.#outbox.groups.map((id) => this.#outbox.flush(id)), ...groups]);
-      },
+      flush: () => this.#flushAll(),
       sleep: () => {
         this.#session?.goodbye();
         this.#opening?.end(disconnected("the app is in the background"));
@@ -24673,7 +24464,7 @@ var Folkmoot = class _Folkmoot extends ClientRequests {
     if (group === void 0) return;
     this.#groups.delete(id);
     this.#used.delete(group);
-    this.#gate?.tell((engine) => engine.deactivated(id));
+    this.#gate?.tell((engine) => engine.trees.deactivated(id));
     group.shut(closedError("this group was closed"));
     this.#outbox.covered(id);
     if (this.#tabs?.uses(id) === true) return;
@@ -24745,7 +24536,7 @@ var Folkmoot = class _Folkmoot extends ClientRequests {
     return this.#state === "closed" || this.#background.isAsleep;
   }
   #setAway(isAway) {
-    if (isAway) for (const group of this.#groups.values()) group.sendMark();
+    if (isAway) for (const group of this.#groups.values()) group.outbox.hurry(true);
     if (isAway === this.#isAway) return;
     this.#isAway = isAway;
     this.#reportAway();
@@ -24760,13 +24551,18 @@ var Folkmoot = class _Folkmoot extends ClientRequests {
   }
   /** Reconnects at once if the client is waiting to reconnect. In the background of a phone, it goes on waiting. */
   reconnectNow() {
-    this.#wake?.();
+    this.#sleeper.wake();
   }
   /** As `group.flush`, for all that this client has to send. Without a connection, that can take long. */
   async flush() {
     if (this.#owner.isAwaited) await Promise.race([this.#storeOpened, this.#unlocking.catch(() => {
     })]);
-    if (!this.#owner.isAwaited || this.#outbox.groups.length > 0) await this.#background.flush();
+    if (!this.#owner.isAwaited || this.#outbox.groups.length > 0) await this.#flushAll();
+  }
+  async #flushAll() {
+    await this.#storeOpened;
+    const groups = [...this.#groups.values()].map((group) => group.flush());
+    await Promise.all([this.#kept.saveNow(), this.#conversations?.flush(), ...this.#outbox.groups.map((id) => this.#outbox.flush(id)), ...groups]);
   }
   /**
    * Sends what waits for up to 10 seconds, ends this device's push notifications, closes the client in all tabs, and deletes
@@ -24774,7 +24570,7 @@ var Folkmoot = class _Folkmoot extends ClientRequests {
    * store. The store of another user stays.
    */
   async signOut() {
-    await atMost(SIGN_OUT_FLUSH_MS, this.#background.flush());
+    await atMost(SIGN_OUT_FLUSH_MS, this.#flushAll());
     const { isAwaited, isForeign } = this.#owner;
     if (isForeign && this.#error?.name === "wrong_store") return this.close();
     if (isAwaited || isForeign) throw disconnected("the client cannot tell whose store this is, so it has deleted nothing; `store.delete()` deletes it anyway");
@@ -24798,7 +24594,7 @@ var Folkmoot = class _Folkmoot extends ClientRequests {
     this.#session = void 0;
     this.#tabs?.close();
     this.#background.cancel();
-    this.#wake?.();
+    this.#sleeper.wake();
   }
   async #token() {
     const token = this.#lastToken = await newToken(this.#options.token);
@@ -24854,7 +24650,7 @@ var Folkmoot = class _Folkmoot extends ClientRequests {
     const { carriers, WebSocket } = this.#options;
     const wanted = carriers ?? (WebSocket === void 0 ? this.#platform.carriers : ["websocket"]);
     const all2 = await carrierSockets(wanted, async () => WebSocket ?? this.#platform.webSocket());
-    const isBlocked = failures >= this.#edges.count || this.#Socket !== void 0 && this.#Socket !== all2[0];
+    const isBlocked = failures >= this.#edges.all.length || this.#Socket !== void 0 && this.#Socket !== all2[0];
     return isBlocked ? all2 : all2.slice(0, 1);
   }
   /** Uses a session until it ends, and replaces it without an outage where it can. Returns the last one and why it ended. */
@@ -24883,17 +24679,16 @@ var Folkmoot = class _Folkmoot extends ClientRequests {
     ];
   }
   async #run() {
-    let attempt2 = 0;
+    let attempt = 0;
     let refusals = 0;
     let failures = 0;
     if (!this.#owner.isAwaited) await this.#storeOpened;
     while (this.#state !== "closed") {
       if (this.#mayNotConnect() && !(this.#owner.isAwaited && failures === 0)) {
-        await new Promise((resolve) => {
-          this.#wake = resolve;
-          this.#set("waiting");
-        });
-        attempt2 = 0;
+        const woken = this.#sleeper.sleep();
+        this.#set("waiting");
+        await woken;
+        attempt = 0;
         continue;
       }
       const { sleeps } = this.#background;
@@ -24911,7 +24706,7 @@ var Folkmoot = class _Folkmoot extends ClientRequests {
         refusals = failures = 0;
         const [last, reason] = await this.#serve(session);
         [error, others] = [reason, last.others];
-        if (Date.now() - since >= SETTLED_MS) attempt2 = 0;
+        if (Date.now() - since >= SETTLED_MS) attempt = 0;
       } catch (thrown) {
         [error, others] = [asError(thrown), this.#opening?.others ?? []];
         const tokenFault = error.code >= 200 && error.code < 300 && typeof this.#options.token === "function";
@@ -24931,7 +24726,7 @@ var Folkmoot = class _Folkmoot extends ClientRequests {
       this.#fail(error);
       this.#set("waiting");
       const asked = Math.min(error.retryAfterMs, 6 * BACKOFF_CAP_MS);
-      await this.#sleep(asked + fullJitter(attempt2++, this.#random));
+      await this.#sleeper.sleep(asked + fullJitter(attempt++, this.#random));
     }
   }
   /** Finds out whether the locked store is this user's: by the token, or else in a short visit to a node. Returns the token. */
@@ -25065,15 +24860,6 @@ var Folkmoot = class _Folkmoot extends ClientRequests {
       this.#gate?.tell((engine) => engine.close());
     }
     this.emit("state", state);
-  }
-  #sleep(ms) {
-    return new Promise((resolve) => {
-      const timer = setTimeout(resolve, ms);
-      this.#wake = () => {
-        clearTimeout(timer);
-        resolve();
-      };
-    });
   }
 };
 
@@ -25932,11 +25718,11 @@ var gcm = /* @__PURE__ */ wrapCipher({ blockSize: 16, nonceLength: 12, tagLength
 
 // src/push_key.ts
 init_ids();
-var KEY_BYTES = 32;
+var KEY_BYTES2 = 32;
 var NONCE_BYTES = 12;
 var FORMAT = "folkmoot push 1";
 function newPushKey() {
-  return randomBytes(KEY_BYTES);
+  return randomBytes(KEY_BYTES2);
 }
 function openPush(key, sealed) {
   try {
@@ -25976,6 +25762,7 @@ init_indexed_db();
 
 // src/store/store.ts
 init_esm();
+init_utils();
 init_attachments();
 init_entry();
 init_errors();
@@ -26213,7 +26000,7 @@ var GAPLESS = "gapless ";
 var NOTE = "note ";
 var OLD_CHANGES = ["deferred ", "read mark ", "thread mark "];
 var UNSENT_VALUES = [DRAFT, CHANGE, OLD_CHANGES[0], `${NOTE}unsent-text `];
-var IV2 = 12;
+var IV = 12;
 var KEY_CHECK = new TextEncoder().encode("folkmoot");
 function erased(sealed) {
   if (sealed.bodyHash.length > 0) return sealed;
@@ -26221,6 +26008,7 @@ function erased(sealed) {
   const hash = bodyHash(sealed.salt, sealed.body);
   return create2(SealedEntrySchema, { header: sealed.header, bodyHash: hash, chain: sealed.chain });
 }
+var valueWrite = (name, value) => ({ name, isOnlyCopy: true, run: (db) => db.setValue(name, value) });
 var UNSENT = "unsent ";
 async function rememberHandover(db, id) {
   if (await db.value(id) !== void 0) return;
@@ -26345,7 +26133,7 @@ var Store = class {
   /** @internal */
   async device() {
     const device = await this.#database.read((db) => db.value("device"), void 0);
-    if (device !== void 0) this.#database.holds(this.#deviceWrite(device));
+    if (device !== void 0) this.#database.holds(valueWrite("device", device));
     return device;
   }
   /** @internal Returns the stored id, or else stores this one. Tabs that start together get the same. */
@@ -26356,7 +26144,7 @@ var Store = class {
   }
   /** @internal */
   rememberDevice(device) {
-    return this.#database.write(this.#deviceWrite(device));
+    return this.#database.write(valueWrite("device", device));
   }
   /** @internal */
   async owner() {
@@ -26371,12 +26159,12 @@ var Store = class {
   /** @internal */
   async claim() {
     const claim = await this.#database.readDespiteLock((db) => db.value("claim"), void 0);
-    if (claim !== void 0) this.#database.holds(this.#claimWrite(claim), true);
+    if (claim !== void 0) this.#database.holds(valueWrite("claim", claim), true);
     return claim ?? {};
   }
   /** @internal Writes also while the store is locked. If that fails, the next client finds the earlier claim. */
   rememberClaim(claim) {
-    const write = this.#claimWrite(claim);
+    const write = valueWrite("claim", claim);
     this.#database.holds(write, true);
     return this.#database.readDespiteLock(write.run, void 0);
   }
@@ -26415,7 +26203,7 @@ var Store = class {
       const end2 = before ?? await db.lastSeq(group) + 1;
       const rows = await db.entries(group, end2 - limit, end2 - 1);
       const mayHaveOldGap = before === void 0 && rows.length > 0 && await db.value(GAPLESS + group) === void 0;
-      if (mayHaveOldGap) void this.#database.write({ run: (later2) => deleteBeforeOldGap(later2, group) });
+      if (mayHaveOldGap) void this.#database.write({ run: (later) => deleteBeforeOldGap(later, group) });
       const gap = rows.findLastIndex((row, at) => row.seq !== end2 - rows.length + at);
       return this.#openedEntries(group, rows.slice(gap + 1), before === void 0);
     }, []);
@@ -26484,29 +26272,16 @@ var Store = class {
       return kept && this.#unseal(kept);
     }, void 0);
   }
-  /** @internal Keeps the list of the user's groups. */
-  keepGroups(groups) {
-    return this.#keepText("conversations", groups);
+  /** @internal Keeps the JSON text of one of the user's lists. */
+  keepList(name, json) {
+    return this.#keepText(name, json);
   }
   /** @internal */
-  groups() {
-    return this.#text("conversations");
-  }
-  /** @internal Keeps the user's contacts. */
-  keepContacts(contacts) {
-    return this.#keepText("contacts", contacts);
-  }
-  /** @internal */
-  contacts() {
-    return this.#text("contacts");
-  }
-  /** @internal Keeps what the user keeps about groups on all devices. */
-  keepOwn(own) {
-    return this.#keepText("own", own);
-  }
-  /** @internal */
-  own() {
-    return this.#text("own");
+  list(name) {
+    return this.#database.read(async (db) => {
+      const kept = await db.value(name);
+      return kept && this.#heldText(name, kept);
+    }, void 0);
   }
   /** @internal Keeps a draft that the server does not have. Undefined: it has it now. */
   keepDraft(group, text) {
@@ -26529,7 +26304,7 @@ var Store = class {
     await this.written;
     return this.#database.read(async (db) => {
       const notes = /* @__PURE__ */ new Map();
-      for (const [key, bytes2] of await db.values(NOTE + prefix)) notes.set(key.slice(NOTE.length), new TextDecoder().decode(await this.#unseal(bytes2)));
+      for (const [key, bytes2] of await db.values(NOTE + prefix)) notes.set(key.slice(NOTE.length), await this.#textOf(bytes2));
       return notes;
     }, /* @__PURE__ */ new Map());
   }
@@ -26609,7 +26384,7 @@ var Store = class {
     const query = parseQuery2(searchForm2(text));
     if (query.isEmpty) return [];
     let found = /* @__PURE__ */ new Map();
-    const kept = await this.own();
+    const kept = await this.list("own");
     const own = new Map(kept === void 0 ? [] : JSON.parse(kept).groups);
     const isDeleted = (of, seq) => isHidden2(own.get(of) ?? { hidden: [] }, seq);
     return this.#database.read(async (db) => {
@@ -26711,23 +26486,14 @@ var Store = class {
   }
   async #seal(bytes2) {
     if (this.#key === void 0) return bytes2;
-    const iv = randomBytes(IV2);
+    const iv = randomBytes(IV);
     const sealed = await crypto.subtle.encrypt({ name: "AES-GCM", iv }, this.#key, bytes2);
-    const all2 = new Uint8Array(IV2 + sealed.byteLength);
-    all2.set(iv);
-    all2.set(new Uint8Array(sealed), IV2);
-    return all2;
+    return concatBytes(iv, new Uint8Array(sealed));
   }
   async #unseal(bytes2) {
     if (this.#key === void 0) return bytes2;
-    const parts = { name: "AES-GCM", iv: bytes2.slice(0, IV2) };
-    return new Uint8Array(await crypto.subtle.decrypt(parts, this.#key, bytes2.slice(IV2)));
-  }
-  #deviceWrite(device) {
-    return { name: "device", isOnlyCopy: true, run: (db) => db.setValue("device", device) };
-  }
-  #claimWrite(claim) {
-    return { name: "claim", isOnlyCopy: true, run: (db) => db.setValue("claim", claim) };
+    const parts = { name: "AES-GCM", iv: bytes2.slice(0, IV) };
+    return new Uint8Array(await crypto.subtle.decrypt(parts, this.#key, bytes2.slice(IV)));
   }
   #ownerWrite(owner) {
     return { name: "owner", isOnlyCopy: true, run: (db) => this.#checkOwner(db).then(() => db.setValue("owner", owner)) };
@@ -26753,12 +26519,6 @@ var Store = class {
   }
   #keepText(key, text) {
     return this.#database.write(this.#textWrite(key, text));
-  }
-  #text(key) {
-    return this.#database.read(async (db) => {
-      const kept = await db.value(key);
-      return kept && this.#heldText(key, kept);
-    }, void 0);
   }
   /** Decodes a text, and remembers it in case the system deletes the database. */
   async #heldText(key, bytes2) {
@@ -26895,8 +26655,12 @@ function tablesOf(db, lockOf) {
   const read2 = (name) => db.transaction(name).objectStore(name);
   const write = async (name, work, durability = "default") => {
     const transaction = db.transaction(name, "readwrite", { durability });
-    const [outcome2] = await Promise.all([work(transaction.objectStore(name)), done(transaction)]);
-    return outcome2;
+    const [outcome] = await Promise.all([work(transaction.objectStore(name)), done(transaction)]);
+    return outcome;
+  };
+  const outermostSeq = async (group, direction) => {
+    const cursor = await result(read2("entries").openKeyCursor(seqs(group), direction));
+    return cursor?.primaryKey?.[1] ?? 0;
   };
   return {
     instance: () => write("state", async (table) => {
@@ -26914,14 +26678,8 @@ function tablesOf(db, lockOf) {
     },
     entries: (group, from, to) => result(read2("entries").getAll(seqs(group, from, to))),
     changes: (group, from, to) => result(read2("entries").index("target").getAll(seqs(group, from, to))),
-    async firstSeq(group) {
-      const cursor = await result(read2("entries").openKeyCursor(seqs(group)));
-      return cursor?.primaryKey?.[1] ?? 0;
-    },
-    async lastSeq(group) {
-      const cursor = await result(read2("entries").openKeyCursor(seqs(group), "prev"));
-      return cursor?.primaryKey?.[1] ?? 0;
-    },
+    firstSeq: (group) => outermostSeq(group, "next"),
+    lastSeq: (group) => outermostSeq(group, "prev"),
     newest: (before, count) => new Promise((resolve, reject) => {
       const rows = [];
       const request = read2("entries").index("time").openCursor(IDBKeyRange.upperBound(before ?? Infinity, true), "prev");
@@ -26973,6 +26731,7 @@ function tablesOf(db, lockOf) {
 }
 
 // src/store/sqlite.ts
+init_collections();
 init_errors();
 init_ids();
 init_limits();
@@ -27062,12 +26821,12 @@ var SqliteDriver = class {
   }
   /** Calls the library one call at a time: it must not close a database during a statement, or open one that it still closes. */
   #inTurn(call) {
-    const outcome2 = this.#last.then(call).catch((error) => {
+    const outcome = this.#last.then(call).catch((error) => {
       throw new SqliteError(asError(error).message);
     });
-    this.#last = outcome2.catch(() => {
+    this.#last = outcome.catch(() => {
     });
-    return outcome2;
+    return outcome;
   }
 };
 function phoneId(keychain) {
@@ -27081,7 +26840,7 @@ function adapted(db) {
   return { execute: async (sql, values) => ({ rows: await db.getAllAsync(sql, values) }), close: () => db.closeAsync() };
 }
 var bytesOf2 = (blob) => new Uint8Array(blob);
-function encode4(value) {
+function encode3(value) {
   if (value instanceof Uint8Array) return value;
   return typeof value === "bigint" ? `${value}n` : JSON.stringify(value);
 }
@@ -27127,7 +26886,7 @@ var SqliteTables = class {
     return row && decode3(row.value);
   }
   setValue(key, value) {
-    if (value !== void 0) return this.#run("INSERT OR REPLACE INTO state VALUES (?, coalesce(?, x''))", key, encode4(value));
+    if (value !== void 0) return this.#run("INSERT OR REPLACE INTO state VALUES (?, coalesce(?, x''))", key, encode3(value));
     return this.#run("DELETE FROM state WHERE key = ?", key);
   }
   async values(prefix) {
@@ -27156,8 +26915,7 @@ var SqliteTables = class {
     return await this.#number("PRAGMA page_count") * await this.#number("PRAGMA page_size");
   }
   async putEntries(rows) {
-    for (let at = 0; at < rows.length; at += SQLITE_ROWS) {
-      const part = rows.slice(at, at + SQLITE_ROWS);
+    for (const part of chunks(rows, SQLITE_ROWS)) {
       const values = part.flatMap(({ group, seq, time, target, recalls, bytes: bytes2 }) => [group, seq, time, target ?? null, recalls ? 1 : 0, bytes2]);
       await this.#execute(`INSERT OR REPLACE INTO entries VALUES ${part.map(() => "(?, ?, ?, ?, ?, ?)").join()}`, values);
     }
@@ -27242,19 +27000,11 @@ function nativePlatform({ appState, getRandomValues, onNetworkChange, values }) 
 }
 
 // src/ban.ts
-init_esm();
 init_errors();
-init_client_pb();
 init_ids();
 async function readBan(client, group) {
-  const value = create2(GetBanSchema, { group: groupIdBytes(group) });
-  try {
-    const { name, reason, untilMs } = await client.request({ case: "getBan", value }, "ban");
-    return { name, reason, until: Number(untilMs) || void 0 };
-  } catch (error) {
-    if (asError(error).code === Code.NotFound) return void 0;
-    throw error;
-  }
+  const ban = await client.request({ case: "getBan", value: { group: groupIdBytes(group) } }, "ban").catch(unlessNotFound);
+  return ban && { name: ban.name, reason: ban.reason, until: Number(ban.untilMs) || void 0 };
 }
 
 // src/calls/call.ts
@@ -27297,18 +27047,18 @@ function safeAnswer(offer, answer) {
 
 // src/calls/offer.ts
 var CODEC = /^a=rtpmap:(\d+) (?:opus|VP8)\//i;
-var REPEATS = /^a=fmtp:(\d+) apt=(\d+)/;
-var ABOUT_CODEC = /^a=(?:rtpmap|fmtp|rtcp-fb):(\d+) /;
+var RETRANSMISSION = /^a=fmtp:(\d+) apt=(\d+)/;
+var CODEC_ATTRIBUTE = /^a=(?:rtpmap|fmtp|rtcp-fb):(\d+) /;
 function withOurCodecs(lines) {
   const [head = "", ...rest] = lines;
   if (!/^m=(audio|video) /.test(head)) return [...lines];
   const kept = new Set(rest.flatMap((line) => CODEC.exec(line)?.[1] ?? []));
   for (const line of rest) {
-    const [, repeats, original = ""] = REPEATS.exec(line) ?? [];
+    const [, repeats, original = ""] = RETRANSMISSION.exec(line) ?? [];
     if (repeats !== void 0 && kept.has(original)) kept.add(repeats);
   }
   const isKept = (line) => {
-    const codec = ABOUT_CODEC.exec(line)?.[1];
+    const codec = CODEC_ATTRIBUTE.exec(line)?.[1];
     return codec === void 0 || kept.has(codec);
   };
   const words2 = head.split(" ").filter((word, at) => at < 3 || kept.has(word));
@@ -27347,19 +27097,19 @@ var Link = class {
   #peer;
   #channel;
   #senders = /* @__PURE__ */ new Map();
-  #places = [];
+  #receivers = [];
   #isSealed;
-  #finish = () => {
+  #resolveClosed = () => {
   };
   #isClosed = false;
   #deadline;
-  #interrupted;
+  #disconnectTimer;
   /** Throws if the platform has no WebRTC. With a `sealer`, every frame in either direction passes through it. */
   constructor(options, hooks, sealer) {
     const Peer = options.RTCPeerConnection ?? globalThis.RTCPeerConnection;
     if (Peer === void 0) throw new TypeError("calls need WebRTC: pass the option `RTCPeerConnection`");
     this.closed = new Promise((resolve) => {
-      this.#finish = resolve;
+      this.#resolveClosed = resolve;
     });
     const peer = new Peer({ bundlePolicy: "max-bundle" });
     this.#peer = peer;
@@ -27383,7 +27133,7 @@ var Link = class {
     for (let at = 0; at < VOICES + pictures; at++) {
       const place = peer.addTransceiver(at < VOICES ? "audio" : "video", { direction: "recvonly" });
       attach(place.receiver, at < VOICES ? "voice" : "picture");
-      this.#places.push(place);
+      this.#receivers.push(place);
     }
     this.#channel = peer.createDataChannel("call", { negotiated: true, id: 0 });
     this.#channel.binaryType = "arraybuffer";
@@ -27392,22 +27142,23 @@ var Link = class {
       if (!this.#isClosed) hooks.opened();
     });
     this.#channel.addEventListener("message", ({ data }) => {
-      if (!this.#isClosed) hooks.heard(fromBinary(FromForwarderSchema, new Uint8Array(data)).what);
+      if (!this.#isClosed) hooks.received(fromBinary(FromForwarderSchema, new Uint8Array(data)).what);
     });
     this.#channel.addEventListener("close", () => this.close());
     peer.addEventListener("connectionstatechange", () => {
-      clearTimeout(this.#interrupted);
+      clearTimeout(this.#disconnectTimer);
       if (peer.connectionState === "failed" || peer.connectionState === "closed") this.close();
-      if (peer.connectionState === "disconnected") this.#interrupted = setTimeout(() => this.close(), DISCONNECTED_MS);
+      if (peer.connectionState === "disconnected")
+        this.#disconnectTimer = setTimeout(() => this.close(), DISCONNECTED_MS);
     });
   }
   /** The tracks in which the voices arrive. */
   get sounds() {
-    return this.#places.slice(0, VOICES).map(({ receiver }) => receiver.track);
+    return this.#receivers.slice(0, VOICES).map(({ receiver }) => receiver.track);
   }
   /** The receiving track with this mid. */
   track(mid) {
-    return this.#places.find((place) => place.mid === mid)?.receiver.track;
+    return this.#receivers.find((place) => place.mid === mid)?.receiver.track;
   }
   /**
    * Passes the SDP offer to `join`, and begins to connect to the seat that it returns. The connection closes unless it
@@ -27442,7 +27193,7 @@ var Link = class {
     for (const [source, sender] of this.#senders) sender.replaceTrack(tracks[source] ?? null).catch(() => this.close());
   }
   /** Sends a message to the forwarder on the data channel. Returns false if the channel is not open. */
-  say(what) {
+  sendMessage(what) {
     if (this.#isClosed || this.#channel.readyState !== "open") return false;
     this.#channel.send(toBinary(ToForwarderSchema, create2(ToForwarderSchema, { what })));
     return true;
@@ -27451,9 +27202,9 @@ var Link = class {
     if (this.#isClosed) return;
     this.#isClosed = true;
     clearTimeout(this.#deadline);
-    clearTimeout(this.#interrupted);
+    clearTimeout(this.#disconnectTimer);
     this.#peer.close();
-    this.#finish();
+    this.#resolveClosed();
   }
 };
 
@@ -27464,18 +27215,17 @@ function personOf({ seat, user, name, microphone, camera, screen, hand, reconnec
   return { seat, user: userIdText(user), name, microphone, camera, screen, hand, reconnecting };
 }
 async function readCall(client, group) {
-  const value = { $typeName: "folkmoot.v1.GetCall", group: groupIdBytes(group) };
+  const value = { group: groupIdBytes(group) };
   const { call, people, seats, ringMs, caller, callerName } = await client.request({ case: "getCall", value }, "call");
   if (call === void 0) return void 0;
   return {
     ...{ group, seq: Number(call.seq), camera: call.camera, people: people.map(personOf), seats },
-    ...{ ringMs, caller: caller.length === 0 ? "" : userIdText(caller), callerName },
+    ...{ ringMs, caller: userIdOrEmpty(caller), callerName },
     ...call.rangSeq > 0n && { rangSeq: Number(call.rangSeq) }
   };
 }
 async function readCallSummary(client, group, seq) {
-  const range = { from: BigInt(seq), to: BigInt(seq) };
-  const value = { $typeName: "folkmoot.v1.GetResponses", group: groupIdBytes(group), ...range };
+  const value = { group: groupIdBytes(group), from: BigInt(seq), to: BigInt(seq) };
   const [message] = (await client.request({ case: "getResponses", value }, "responses")).messages;
   const told = message?.reactions?.call;
   return told && summaryOf(told, message?.own?.ringAnswer);
@@ -27524,7 +27274,7 @@ var Sealer = class _Sealer {
       failed: hooks.failed
     });
     sealer.#stop = () => watch.stop();
-    worker.onmessage = ({ data }) => data === "lacksKey" && watch.look();
+    worker.onmessage = ({ data }) => data === "lacksKey" && watch.poll();
     worker.onerror = ({ message }) => hooks.failed(encryptionError("cannot_seal", `cannot encrypt the call: ${message}`));
     return sealer;
   }
@@ -27545,23 +27295,19 @@ var Sealer = class _Sealer {
 
 // src/calls/requests.ts
 var ATTEMPTS = 5;
-var BRIEF = [Code.Busy, Code.Unavailable, Code.Deadline, LocalCode.Disconnected];
-async function insist(work, random) {
-  for (let attempt2 = 1; ; attempt2++) {
-    try {
-      return await work();
-    } catch (error) {
-      if (attempt2 === ATTEMPTS || !BRIEF.includes(asError(error).code)) throw error;
-      await new Promise((resolve) => setTimeout(resolve, fullJitter(attempt2, random)));
-    }
-  }
+var RETRIED_CODES = [Code.Busy, Code.Unavailable, Code.Deadline, LocalCode.Disconnected];
+function retryBriefly(work, random) {
+  return withRetries(
+    work,
+    ({ code }, failures) => failures < ATTEMPTS && RETRIED_CODES.includes(code) ? fullJitter(failures, random) : void 0
+  );
 }
 async function answerRing(client, group, seq, accept, busy = false) {
   const seals = accept && isEncrypted(group);
   const value = create2(AnswerRingSchema, { group: groupIdBytes(group), seq: BigInt(seq), accept, seals, busy });
   try {
-    if (seals) await insist(() => checkSealing(client, group));
-    await insist(() => client.request({ case: "answerRing", value }, "ok"));
+    if (seals) await retryBriefly(() => checkSealing(client, group));
+    await retryBriefly(() => client.request({ case: "answerRing", value }, "ok"));
     return true;
   } catch (error) {
     const { code } = asError(error);
@@ -27570,23 +27316,22 @@ async function answerRing(client, group, seq, accept, busy = false) {
   }
 }
 async function serverStamp(client, random) {
-  const ping = { $typeName: "folkmoot.v1.Ping" };
-  return (await insist(() => client.request({ case: "ping", value: ping }, "pong"), random)).stamp;
+  return (await retryBriefly(() => client.request({ case: "ping", value: {} }, "pong"), random)).stamp;
 }
 async function ringInto(client, group, seq, users) {
   const clientMsgId = newClientMsgId(await serverStamp(client));
   const wanted = { group: groupIdBytes(group), running: BigInt(seq), ring: users.map(userIdBytes), clientMsgId };
-  await insist(() => client.request({ case: "startCall", value: wanted }, "sent"));
+  await retryBriefly(() => client.request({ case: "startCall", value: wanted }, "sent"));
 }
 async function startCall(client, group, { camera = false, ring = [], signal }, random) {
   const checkWanted = () => {
     if (signal?.aborted) throw closedError("the caller has hung up");
   };
-  if (isEncrypted(group)) await insist(() => checkSealing(client, group), random);
+  if (isEncrypted(group)) await retryBriefly(() => checkSealing(client, group), random);
   const stamp = await serverStamp(client, random);
   const wanted = { group: groupIdBytes(group), camera, ring: ring.map(userIdBytes) };
   let clientMsgId = newClientMsgId(stamp);
-  return insist(async () => {
+  return retryBriefly(async () => {
     checkWanted();
     try {
       return Number((await client.request({ case: "startCall", value: { ...wanted, clientMsgId } }, "sent")).seq);
@@ -27604,13 +27349,13 @@ async function startCall(client, group, { camera = false, ring = [], signal }, r
 
 // src/calls/call.ts
 var CONNECT_MS = 15e3;
-var FIRST_MS = 2e4;
+var FIRST_CONNECT_MS = 2e4;
 var RECONNECT_MS = 6e4;
 var BACKOFF_STEPS = 5;
 var PULSE_MS = 1e3;
 var RENEW_MS = 5e3;
 var GOODBYE_MS = 500;
-var SHUT_OUT = [Code.Forbidden, Code.Banned, Code.NotFound];
+var ACCESS_DENIED_CODES = [Code.Forbidden, Code.Banned, Code.NotFound];
 var Call = class _Call extends Emitter {
   /** The group's id, as text. */
   group;
@@ -27646,12 +27391,12 @@ var Call = class _Call extends Emitter {
   sounds = [];
   #client;
   #options;
-  #listeners;
+  #unsubscribes;
   #tracks;
   #link;
   #sealer;
-  #places = [];
-  #wanted;
+  #trackSlots = [];
+  #pictures;
   /** Number of times that an admin has muted this seat. */
   #mutes = 0;
   /** When the call was last known to be connected. */
@@ -27660,8 +27405,7 @@ var Call = class _Call extends Emitter {
    * When to renew the seat with the token of a new session. A seat ends a minute after the application's token expires.
    */
   #renewAt = Infinity;
-  #wake = () => {
-  };
+  #sleeper = new Sleeper();
   constructor(client, group, seq, options) {
     super();
     this.group = group;
@@ -27673,12 +27417,12 @@ var Call = class _Call extends Emitter {
     const leave = () => this.leave();
     const pulse = setInterval(() => this.#pulse(), PULSE_MS);
     globalThis.addEventListener?.("pagehide", leave);
-    this.#listeners = [
+    this.#unsubscribes = [
       client.on("state", (state) => state === "closed" && leave()),
       client.on("welcome", () => {
         if (this.state === "connected") this.#renew();
         else this.#renewAt = 0;
-        this.#wake();
+        this.#sleeper.wake();
       }),
       () => globalThis.removeEventListener?.("pagehide", leave),
       () => clearInterval(pulse)
@@ -27711,13 +27455,13 @@ var Call = class _Call extends Emitter {
    * somebody else.
    */
   picture(seat, screen = false) {
-    return this.#places.filter((place) => place.seat === seat && place.screen === screen).map(({ mid }) => this.#link?.track(mid)).find((track) => track?.kind === "video");
+    return this.#trackSlots.filter((place) => place.seat === seat && place.screen === screen).map(({ mid }) => this.#link?.track(mid)).find((track) => track?.kind === "video");
   }
   /** Sets the track to send for `source`. Undefined turns the source off, which the others see. */
   send(source, track) {
     if (this.#tracks[source] === track) return;
     this.#tracks = { ...this.#tracks, [source]: track };
-    this.#sendOwn();
+    this.#sendOwnTracks();
   }
   /** Rings at most 50 members into this call, unless they have answered it before. Rejects like `start`. */
   ring(users) {
@@ -27725,7 +27469,7 @@ var Call = class _Call extends Emitter {
   }
   raiseHand(isRaised) {
     this.hand = isRaised;
-    this.#sendOwn();
+    this.#sendOwnTracks();
     this.emit("change", this);
   }
   /**
@@ -27735,40 +27479,41 @@ var Call = class _Call extends Emitter {
   want(pictures) {
     const text = (list) => list?.map((one) => [one.seat, one.screen, one.height]).join();
     const wanted = pictures.map(({ seat, screen, height }) => ({ seat, screen, height: Math.round(height) }));
-    if (text(wanted) === text(this.#wanted)) return;
-    this.#wanted = wanted;
-    this.#sendWanted();
+    if (text(wanted) === text(this.#pictures)) return;
+    this.#pictures = wanted;
+    this.#sendPictures();
   }
   /**
    * Turns off the microphone of a seat. Like `remove` and `endForAll`, this is only for admins, works only against
    * lower roles, and needs the state `connected`.
    */
   mute(seat) {
-    this.#act(2 /* MUTE */, seat);
+    this.#sendAction(2 /* MUTE */, seat);
   }
   /** Removes a person with all devices. They cannot return to this call. */
   remove(seat) {
-    this.#act(3 /* REMOVE */, seat);
+    this.#sendAction(3 /* REMOVE */, seat);
   }
   endForAll() {
-    this.#act(4 /* END */);
+    this.#sendAction(4 /* END */);
   }
   /** Hangs up. This ends a direct call. A group call ends when its last person leaves. */
   leave() {
     this.#giveUp("left");
   }
-  #act(kind, seat = 0n) {
-    return this.#link?.say({ case: "action", value: { kind, seat } }) ?? false;
+  #sendAction(kind, seat = 0n) {
+    return this.#link?.sendMessage({ case: "action", value: { kind, seat } }) ?? false;
   }
-  #sendOwn() {
+  #sendOwnTracks() {
     if (this.end !== void 0) return;
     const { microphone, camera, screen } = this.#tracks;
     this.#link?.send(this.maySend ? this.#tracks : {});
     const value = { microphone: !!microphone, camera: !!camera, screen: !!screen, hand: this.hand };
-    this.#link?.say({ case: "signals", value });
+    this.#link?.sendMessage({ case: "signals", value });
   }
-  #sendWanted() {
-    if (this.#wanted !== void 0) this.#link?.say({ case: "pictures", value: { pictures: [...this.#wanted] } });
+  #sendPictures() {
+    if (this.#pictures !== void 0)
+      this.#link?.sendMessage({ case: "pictures", value: { pictures: [...this.#pictures] } });
   }
   /**
    * Records that the call is still connected, and renews the seat when that is due. After a long sleep of the device,
@@ -27781,7 +27526,7 @@ var Call = class _Call extends Emitter {
   }
   #renew() {
     this.#renewAt = Infinity;
-    const value = create2(JoinCallSchema, { ...this.#name(), seat: this.seat, seals: this.isSealed });
+    const value = create2(JoinCallSchema, { ...this.#callId(), seat: this.seat, seals: this.isSealed });
     this.#client.request({ case: "joinCall", value }, "callSeat").catch((error) => {
       if (asError(error).temporary) this.#renewAt = Math.min(this.#renewAt, Date.now() + RENEW_MS);
     });
@@ -27791,26 +27536,17 @@ var Call = class _Call extends Emitter {
       await this.#attempt();
       if (this.state === "connected") {
         failures = 0;
-        this.#places = [];
+        this.#trackSlots = [];
         this.speaking = [];
-        this.#set("reconnecting");
+        this.#setState("reconnecting");
       }
       if (this.end !== void 0 || this.#endsByError()) return;
       const backoff = fullJitter(Math.min(failures, BACKOFF_STEPS), this.#options.random);
-      await this.#sleep(Math.min(Math.max(this.error?.retryAfterMs ?? 0, backoff), FIRST_MS));
+      await this.#sleeper.sleep(Math.min(Math.max(this.error?.retryAfterMs ?? 0, backoff), FIRST_CONNECT_MS));
       const isFirst = this.state === "connecting";
-      if (Date.now() - this.#connectedAt < (isFirst ? FIRST_MS : RECONNECT_MS)) continue;
+      if (Date.now() - this.#connectedAt < (isFirst ? FIRST_CONNECT_MS : RECONNECT_MS)) continue;
       this.#giveUp(!isFirst ? "lost" : this.error === void 0 ? "unreachable" : "refused");
     }
-  }
-  #sleep(ms) {
-    return new Promise((resolve) => {
-      const timer = setTimeout(resolve, ms);
-      this.#wake = () => {
-        clearTimeout(timer);
-        resolve();
-      };
-    });
   }
   /** Connects, and resolves when that connection has ended. */
   async #attempt() {
@@ -27819,7 +27555,7 @@ var Call = class _Call extends Emitter {
     try {
       if (this.isSealed) this.#sealer ??= await this.#startSealer();
       if (this.isSealed && this.end !== void 0) return this.#sealer?.close();
-      const hooks = { opened: () => this.#opened(link2), heard: (what) => this.#hear(what) };
+      const hooks = { opened: () => this.#opened(link2), received: (what) => this.#onForwarderMessage(what) };
       const link2 = new Link(this.#options, hooks, this.#sealer);
       this.#link = link2;
       await link2.connect((offer) => this.#join(offer), CONNECT_MS);
@@ -27838,27 +27574,28 @@ var Call = class _Call extends Emitter {
       changed: () => this.emit("change", this),
       failed: (error) => {
         this.error = error;
-        this.#giveUp(SHUT_OUT.includes(error.code) ? "removed" : "refused");
+        this.#giveUp(ACCESS_DENIED_CODES.includes(error.code) ? "removed" : "refused");
       }
     });
   }
+  /** Ends the call if the last error is final. Returns whether it did. */
   #endsByError() {
     if (this.error === void 0 || this.error.temporary) return false;
-    const isShutOut = SHUT_OUT.includes(this.error.code);
+    const isShutOut = ACCESS_DENIED_CODES.includes(this.error.code);
     if (this.error.code === Code.TargetNotFound) this.#finish("over");
     else this.#giveUp(isShutOut && this.state === "reconnecting" ? "removed" : "refused");
     return true;
   }
   async #join(offer) {
     this.#renewAt = Infinity;
-    const value = create2(JoinCallSchema, { ...this.#name(), offer, seat: this.seat, seals: this.isSealed });
+    const value = create2(JoinCallSchema, { ...this.#callId(), offer, seat: this.seat, seals: this.isSealed });
     const given = await this.#client.request({ case: "joinCall", value }, "callSeat");
     if (given.seat !== this.seat) this.#mutes = 0;
     this.seat = given.seat;
     if (this.end !== void 0) this.#freeSeat();
     return given;
   }
-  #name() {
+  #callId() {
     return { group: groupIdBytes(this.group), seq: BigInt(this.seq) };
   }
   #opened(link2) {
@@ -27866,16 +27603,16 @@ var Call = class _Call extends Emitter {
     if (this.end !== void 0) return;
     this.#connectedAt = Date.now();
     this.sounds = link2.sounds;
-    this.#sendOwn();
-    this.#sendWanted();
-    this.#set("connected");
+    this.#sendOwnTracks();
+    this.#sendPictures();
+    this.#setState("connected");
   }
-  #hear(what) {
+  #onForwarderMessage(what) {
     if (this.end !== void 0) return;
     this.#connectedAt = Date.now();
     if (what.case === "view") this.#takeView(what.value);
     if (what.case === "places") {
-      this.#places = what.value.places;
+      this.#trackSlots = what.value.places;
       this.speaking = what.value.speaking;
       this.lacksBandwidth = what.value.lacksBandwidth;
     }
@@ -27892,7 +27629,7 @@ var Call = class _Call extends Emitter {
     this.isAdmin = isAdmin;
     this.#mutes = muted;
     if (isMuted) this.#tracks = { ...this.#tracks, microphone: void 0 };
-    if (isMuted || hasOtherRight) this.#sendOwn();
+    if (isMuted || hasOtherRight) this.#sendOwnTracks();
     if (isMuted) this.emit("muted", void 0);
   }
   /**
@@ -27901,11 +27638,11 @@ var Call = class _Call extends Emitter {
    */
   #giveUp(why) {
     if (this.end !== void 0) return;
-    this.#finish(why, this.#act(1 /* LEAVE */));
+    this.#finish(why, this.#sendAction(1 /* LEAVE */));
     if (this.seat !== 0n || this.#options.hasAccepted) this.#freeSeat();
   }
   #freeSeat() {
-    const value = create2(LeaveCallSchema, { ...this.#name(), seat: this.seat });
+    const value = create2(LeaveCallSchema, { ...this.#callId(), seat: this.seat });
     this.#client.request({ case: "leaveCall", value }, "ok").catch(() => {
     });
   }
@@ -27916,14 +27653,14 @@ var Call = class _Call extends Emitter {
     if (hasGoodbye) setTimeout(() => link2?.close(), GOODBYE_MS);
     else link2?.close();
     this.#sealer?.close();
-    for (const remove of this.#listeners) remove();
+    for (const remove of this.#unsubscribes) remove();
     this.end = why;
     this.sounds = [];
-    this.#places = [];
-    this.#wake();
-    this.#set("ended");
+    this.#trackSlots = [];
+    this.#sleeper.wake();
+    this.#setState("ended");
   }
-  #set(state) {
+  #setState(state) {
     this.state = state;
     this.emit("change", this);
   }
@@ -27935,10 +27672,10 @@ async function isOpen(client, options, only) {
   let hasOpened = false;
   const opened2 = () => {
     hasOpened = true;
-    link2.say({ case: "action", value: { kind: 1 /* LEAVE */ } });
+    link2.sendMessage({ case: "action", value: { kind: 1 /* LEAVE */ } });
     link2.close();
   };
-  const link2 = new Link({ ...options, pictures: 0 }, { opened: opened2, heard: () => {
+  const link2 = new Link({ ...options, pictures: 0 }, { opened: opened2, received: () => {
   } });
   const join = (offer) => client.request({ case: "joinCall", value: { offer } }, "callSeat");
   try {
@@ -27959,7 +27696,7 @@ init_emitter();
 init_errors();
 init_ids();
 var FRESH_MS2 = 6e4;
-var LOOK_MS2 = 500;
+var EXPIRY_CHECK_MS = 500;
 var RETRY_MS2 = [500, 2e3, 5e3];
 var Rings = class extends Emitter {
   #client;
@@ -27977,14 +27714,14 @@ var Rings = class extends Emitter {
    * list had when the mention arrived.
    */
   #bumped = /* @__PURE__ */ new Map();
-  #listeners;
+  #unsubscribes;
   #list = [];
   #isClosed = false;
   constructor(client, { open = (group) => client.group(group) } = {}) {
     super();
     this.#client = client;
     this.#open = open;
-    this.#listeners = [
+    this.#unsubscribes = [
       client.on("bump", ({ group, mentioned }) => mentioned && this.#takeMention(group)),
       client.on("called", ({ group, time }) => this.#isFresh(time) && this.check(group)),
       client.on("welcome", () => {
@@ -28003,7 +27740,7 @@ var Rings = class extends Emitter {
   }
   /** Asks whether a group rings. Call it when you learn of a call in another way, such as by a push notification. */
   check(group) {
-    void this.#ask(group);
+    void this.#fetchCall(group);
   }
   /**
    * Accepts a call, which ends the ring on all devices of the user. Call it before you ask for the microphone, and then
@@ -28029,11 +27766,11 @@ var Rings = class extends Emitter {
     if (ringing === void 0) return;
     ringing.stop();
     this.#ringing.delete(group);
-    this.#tell();
+    this.#publishList();
   }
   close() {
     this.#isClosed = true;
-    for (const remove of this.#listeners) remove();
+    for (const remove of this.#unsubscribes) remove();
     for (const call of this.#list) this.ignore(call);
   }
   /**
@@ -28080,7 +27817,7 @@ var Rings = class extends Emitter {
       if (mayRing && !this.#asked.has(group) && this.#isFresh(changedAt)) this.check(group);
     }
   }
-  async #ask(group) {
+  async #fetchCall(group) {
     for (const wait of [...RETRY_MS2, void 0]) {
       if (this.#isClosed || this.#client.welcome?.calls !== true) return;
       this.#asked.add(group);
@@ -28088,7 +27825,7 @@ var Rings = class extends Emitter {
       try {
         const call = await readCall(this.#client, group);
         if (before !== void 0 && (call?.seq !== before.seq || call.ringMs === 0)) this.ignore(before);
-        if (call !== void 0) this.#ring(call, askedAt + call.ringMs);
+        if (call !== void 0) this.#startRing(call, askedAt + call.ringMs);
         return;
       } catch (error) {
         if (wait === void 0 || !asError(error).temporary) return;
@@ -28096,7 +27833,7 @@ var Rings = class extends Emitter {
       }
     }
   }
-  #ring(call, until) {
+  #startRing(call, until) {
     const known = this.#ringing.get(call.group)?.call;
     const ended = this.#ended.get(call.group);
     const hasRung = ended?.seq === call.seq && (ended.rangSeq ?? 0) >= (call.rangSeq ?? 0) && this.#isFresh(ended.time);
@@ -28110,16 +27847,16 @@ var Rings = class extends Emitter {
     };
     if (isOver()) return;
     const look = () => void (isOver() && this.ignore(call));
-    const timer = setInterval(look, LOOK_MS2);
+    const timer = setInterval(look, EXPIRY_CHECK_MS);
     const listeners = [group.view.on("change", look), group.on("lost", (why) => why && this.ignore(call))];
     const stop = () => {
       clearInterval(timer);
       for (const remove of listeners) remove();
     };
     this.#ringing.set(call.group, { call, stop });
-    this.#tell();
+    this.#publishList();
   }
-  #tell() {
+  #publishList() {
     this.#list = [...this.#ringing.values()].map(({ call }) => call);
     this.emit("change", this.#list);
   }
@@ -28129,7 +27866,6 @@ var Rings = class extends Emitter {
 init_esm();
 init_team_pb();
 init_ids();
-var pictureOf = ({ picture }) => picture.length === 0 ? void 0 : objectIdText(picture);
 var Directory = class {
   #client;
   constructor(client) {
@@ -28137,22 +27873,22 @@ var Directory = class {
   }
   /** Lists the colleagues, also this user. Guests, disabled and unlisted people are left out. */
   people(query = {}) {
-    return this.#read(false, query, (entry) => {
-      const { id, name, status } = entry;
-      return { user: userIdText(id), name, picture: pictureOf(entry), status };
-    });
+    return this.#read(false, query, ({ id, name, status }) => ({ user: userIdText(id), name, status }));
   }
   /** Lists the groups that every colleague can join. */
   groups(query = {}) {
-    return this.#read(true, query, (entry) => {
-      const { id, name, topic, members } = entry;
-      return { group: groupIdText(id), name, picture: pictureOf(entry), topic, members };
-    });
+    return this.#read(true, query, ({ id, name, topic, members }) => ({
+      group: groupIdText(id),
+      name,
+      topic,
+      members
+    }));
   }
   async #read(groups, { search: search2 = "", page = new Uint8Array(), limit = 0 }, convert) {
     const value = create2(GetDirectorySchema, { groups, search: search2, page, limit });
     const { entries, next, total } = await this.#client.request({ case: "getDirectory", value }, "directory");
-    return { entries: entries.map(convert), next: next.length === 0 ? void 0 : next, total };
+    const withPicture = (entry) => ({ ...convert(entry), picture: objectIdIfAny(entry.picture) });
+    return { entries: entries.map(withPicture), next: next.length === 0 ? void 0 : next, total };
   }
 };
 
@@ -28163,7 +27899,6 @@ init_entry();
 init_errors();
 init_expiry();
 init_client_pb();
-init_responses_pb();
 init_ids();
 init_limits();
 init_view();
@@ -28172,7 +27907,7 @@ var HistoryWindow = class _HistoryWindow extends Emitter {
   #group;
   #view = new View();
   #expiring;
-  #ends;
+  #unsubscribes;
   #first;
   #last;
   #isClosed = false;
@@ -28180,7 +27915,7 @@ var HistoryWindow = class _HistoryWindow extends Emitter {
   /** The first seq of each page whose reactions and replies must be fetched again. */
   #outdated = /* @__PURE__ */ new Set();
   #timer;
-  #joined;
+  #mergedCache;
   /** Opens a window around `seq`, which lies before `group.entries`. Rejects with a FolkmootError. */
   static async open(client, group, seq) {
     const opened2 = new _HistoryWindow(client, group, Math.max(1, seq - MESSAGES_AT_ONCE / 2));
@@ -28205,15 +27940,15 @@ var HistoryWindow = class _HistoryWindow extends Emitter {
       entries: () => this.#view.messages.map(({ entry }) => entry),
       drop: (seqs2) => this.#view.drop(seqs2)
     };
-    this.#ends = [
+    this.#unsubscribes = [
       group.view.link(this.#view),
       this.#view.on("change", () => this.emit("change", void 0)),
-      group.on("entries", (entries) => this.#follow(entries)),
+      group.on("entries", (entries) => this.#applyChanges(entries)),
       group.on("reset", () => this.close()),
       // the client has missed changes
       // Refresh all pages, because pushes that were missed while offline are not sent again.
       client.on("welcome", () => {
-        for (let seq = this.#first; seq <= this.#last; seq++) this.#outdate(seq);
+        for (let seq = this.#first; seq <= this.#last; seq++) this.#scheduleRefresh(seq);
       })
     ];
   }
@@ -28228,16 +27963,16 @@ var HistoryWindow = class _HistoryWindow extends Emitter {
   }
   /** Whether entries are missing between the window and `group.entries`. */
   get hasNewer() {
-    return this.#last + 1 < this.#liveFrom;
+    return this.#last + 1 < this.#timelineStart;
   }
   /** The window's messages, oldest first. If `hasNewer` is false, the messages of `group.view` follow them. */
   get messages() {
     const [own, live] = [this.#view.messages, this.#group.view.messages];
     if (this.hasNewer) return own;
-    if (this.#joined?.own !== own || this.#joined.live !== live) {
-      this.#joined = { own, live, all: [...own.filter(({ seq }) => seq < this.#liveFrom), ...live] };
+    if (this.#mergedCache?.own !== own || this.#mergedCache.live !== live) {
+      this.#mergedCache = { own, live, all: [...own.filter(({ seq }) => seq < this.#timelineStart), ...live] };
     }
-    return this.#joined.all;
+    return this.#mergedCache.all;
   }
   /** Adds up to 100 older entries at the start of the window. Rejects with a FolkmootError. */
   loadOlder() {
@@ -28245,16 +27980,16 @@ var HistoryWindow = class _HistoryWindow extends Emitter {
   }
   /** Adds up to 100 newer entries at the end of the window. Rejects with a FolkmootError. */
   loadNewer() {
-    return this.#load(() => [this.#last + 1, Math.min(this.#last + MESSAGES_AT_ONCE, this.#liveFrom - 1)]);
+    return this.#load(() => [this.#last + 1, Math.min(this.#last + MESSAGES_AT_ONCE, this.#timelineStart - 1)]);
   }
   close() {
     this.#isClosed = true;
-    for (const end2 of this.#ends) end2();
+    for (const end2 of this.#unsubscribes) end2();
     clearTimeout(this.#timer);
     this.#view.restart();
     this.#expire();
   }
-  get #liveFrom() {
+  get #timelineStart() {
     return this.#group.entries[0]?.seq ?? this.#group.head.seq + 1;
   }
   /** Loads a page after all earlier loads have finished, because each page begins where the previous one ended. */
@@ -28275,7 +28010,7 @@ var HistoryWindow = class _HistoryWindow extends Emitter {
     if (isOlder2) this.#view.prepend(entries);
     else this.#view.append(entries, 0);
     respond();
-    this.#follow(this.#group.entries.filter(({ seq }) => seq > tip));
+    this.#applyChanges(this.#group.entries.filter(({ seq }) => seq > tip));
     this.emit("change", void 0);
   }
   /** Fetches the messages from `from` to `to`, followed by the latest change of each. */
@@ -28293,21 +28028,20 @@ var HistoryWindow = class _HistoryWindow extends Emitter {
    */
   async #readResponses(from, to) {
     const asked = { from, to, since: this.#view.moment };
-    const group = groupIdBytes(this.#group.id);
-    const value = create2(GetResponsesSchema, { group, from: BigInt(from), to: BigInt(to) });
+    const value = { group: groupIdBytes(this.#group.id), from: BigInt(from), to: BigInt(to) };
     const answer = await this.#client.request({ case: "getResponses", value }, "responses");
     return () => this.#view.respond(answer, asked);
   }
-  #has(seq) {
+  #covers(seq) {
     return seq >= this.#first && seq <= this.#last;
   }
   /** Applies new entries of the log that affect messages in the window. */
-  #follow(entries) {
-    const changes = entries.filter((entry) => isChange(entry) && this.#has(Number(entry.header.target)));
+  #applyChanges(entries) {
+    const changes = entries.filter((entry) => isChange(entry) && this.#covers(Number(entry.header.target)));
     if (changes.length > 0) this.#view.append(changes, 0);
     for (const { kind, header } of entries) {
       const root = kind === "recall" ? this.#group.view.get(Number(header.target))?.thread : Number(header.thread);
-      if (root !== void 0 && this.#has(root)) this.#outdate(root);
+      if (root !== void 0 && this.#covers(root)) this.#scheduleRefresh(root);
     }
     this.#expire();
   }
@@ -28315,7 +28049,7 @@ var HistoryWindow = class _HistoryWindow extends Emitter {
     const [start, keepFor] = this.#group.bounds();
     expireGroup(this.#expiring, start - 1, keepFor);
   }
-  #outdate(seq) {
+  #scheduleRefresh(seq) {
     if (this.#isClosed) return;
     this.#outdated.add(seq - (seq - 1) % MESSAGES_AT_ONCE);
     this.#timer ??= setTimeout(() => void this.#refresh(), LIST_PAUSE_MS);
@@ -28332,7 +28066,7 @@ var HistoryWindow = class _HistoryWindow extends Emitter {
       }
     }
     this.#timer = void 0;
-    for (const from of [...failed, ...this.#outdated]) this.#outdate(from);
+    for (const from of [...failed, ...this.#outdated]) this.#scheduleRefresh(from);
   }
 };
 
@@ -28383,6 +28117,7 @@ init_ids();
 init_browser();
 
 // src/notes/draft.ts
+init_wire();
 init_errors();
 init_ids();
 
@@ -28411,10 +28146,8 @@ var TEXT = ["text"];
 var UNSENT_MOST = 16 * 1024;
 var newId = () => hex(randomBytes(8));
 var idNumber = (id) => BigInt(`0x${id}`);
-var toBase64 = (bytes2) => btoa(Array.from(bytes2, (byte) => String.fromCharCode(byte)).join(""));
-var fromBase64 = (text) => Uint8Array.from(atob(text), (letter) => letter.charCodeAt(0));
-var toText = (_, value) => value instanceof Uint8Array ? { base64: toBase64(value) } : value;
-var fromText = (_, value) => value?.base64 === void 0 ? value : fromBase64(value.base64);
+var toText = (_, value) => value instanceof Uint8Array ? { base64: base64Encode(value) } : value;
+var fromText = (_, value) => value?.base64 === void 0 ? value : base64Decode(value.base64);
 var NoteDraft = class {
   #automerge;
   #progress;
@@ -28612,10 +28345,9 @@ function summaryOf2({ id, value }, nowMs) {
 
 // src/notes/note.ts
 var WRITE_EVERY_MS = 600;
-var SLOW_MS2 = 2500;
+var SLOW_MS = 2500;
 var READ_EVERY_MS = 1e4;
 var KEEP_AFTER_MS = 200;
-var sleep = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
 var Note = class extends Emitter {
   group;
   id;
@@ -28768,21 +28500,21 @@ var Note = class extends Emitter {
   async #write() {
     if (this.#isWriting || this.#draft.isSaved) return;
     this.#isWriting = true;
-    let [failures, pause3] = [0, WRITE_EVERY_MS];
+    let [failures, pause2] = [0, WRITE_EVERY_MS];
     while (!this.#draft.isSaved && this.#error === void 0) {
-      await sleep(pause3);
+      await sleep(pause2);
       if (this.#isEnded || this.#host.client.state !== "online") break;
-      const slow = setTimeout(() => this.#wait(true), SLOW_MS2);
+      const slow = setTimeout(() => this.#wait(true), SLOW_MS);
       try {
         await this.#writeOnce();
-        [failures, pause3] = [0, WRITE_EVERY_MS];
+        [failures, pause2] = [0, WRITE_EVERY_MS];
         this.#wait(false);
       } catch (thrown) {
         const error = asError(thrown);
         const isOpen2 = error.code !== Code.Muted && (canSucceedLater(error) || error.code === Code.UnknownRequest);
         if (!isOpen2) this.#draft.refused(error.code);
         if (!isOpen2 && error.code !== Code.Conflict) this.#error = error;
-        pause3 = error.retryAfterMs + fullJitter(failures++) * Number(isOpen2 || failures > 1);
+        pause2 = error.retryAfterMs + fullJitter(failures++) * Number(isOpen2 || failures > 1);
         this.#wait(isOpen2);
       }
       clearTimeout(slow);
@@ -29030,8 +28762,8 @@ var Scheduled = class {
   async add(post, time, id = newDevice()) {
     const message = messageOf2(id, post, time);
     this.#client.openingOf(this.#id)?.outdate("nothingScheduled");
-    const attempt2 = () => this.#client.request({ case: "schedule", value: { group: this.#group, message } }, "ok");
-    await (this.#client.state === "online" ? untilAnswered(attempt2) : attempt2());
+    const attempt = () => this.#client.request({ case: "schedule", value: { group: this.#group, message } }, "ok");
+    await (this.#client.state === "online" ? untilAnswered(attempt) : attempt());
     return id;
   }
   /** Gives a message another content and time; its id stays. Rejects like `move`. After an unclear failure, repeat the call. */
@@ -29050,11 +28782,9 @@ var Scheduled = class {
 };
 
 // src/sender_recall.ts
-init_esm();
 init_backoff();
 init_entry();
 init_errors();
-init_client_pb();
 init_ids();
 init_limits();
 var [PAGES_MOST, RECALLS_MOST] = [100, 1e3];
@@ -29071,9 +28801,9 @@ var SenderRecall = class {
   /** The next page ends before this seq. 0 means the newest page, and 1 that no page is left. */
   #before = 0;
   /** The messages of the last page that are still to be recalled. */
-  #found = [];
+  #toRecall = [];
   /** The seqs of messages that are already recalled, each kept until the reading reaches that message. */
-  #gone = /* @__PURE__ */ new Set();
+  #alreadyRecalled = /* @__PURE__ */ new Set();
   /**
    * Only messages from the time `since` on, in milliseconds since 1970, are recalled. Messages that this user cannot
    * read stay.
@@ -29091,29 +28821,29 @@ var SenderRecall = class {
    */
   async run(signal) {
     let [pages, recalls, failures] = [0, 0, 0];
-    while (this.#found.length > 0 || this.#before !== 1) {
-      const seq = this.#found.at(-1);
+    while (this.#toRecall.length > 0 || this.#before !== 1) {
+      const seq = this.#toRecall.at(-1);
       if (signal?.aborted || (seq === void 0 ? pages++ >= PAGES_MOST : recalls++ >= RECALLS_MOST)) return false;
       try {
-        await (seq === void 0 ? this.#read() : this.#recall(seq));
+        await (seq === void 0 ? this.#readPage() : this.#recall(seq));
         failures = 0;
       } catch (thrown) {
         const error = asError(thrown);
         if (!error.temporary || ++failures >= ATTEMPTS_MOST || error.retryAfterMs > PAUSE_MOST_MS) throw error;
-        await new Promise((resolve) => setTimeout(resolve, Math.max(error.retryAfterMs, fullJitter(failures))));
+        await sleep(Math.max(error.retryAfterMs, fullJitter(failures)));
       }
     }
     return true;
   }
-  async #read() {
+  async #readPage() {
     const group = groupIdBytes(this.#group);
-    const value = create2(HistorySchema, { group, before: BigInt(this.#before), limit: LARGE_PAGE, backward: true });
+    const value = { group, before: BigInt(this.#before), limit: LARGE_PAGE, backward: true };
     const page = await this.#client.request({ case: "history", value }, "log");
     const entries = page.entries.map((sealed) => readEntry(sealed));
-    for (const { kind, header } of entries) if (kind === "recall") this.#gone.add(Number(header.target));
+    for (const { kind, header } of entries) if (kind === "recall") this.#alreadyRecalled.add(Number(header.target));
     const recent = entries.filter(({ time }) => time >= this.#since);
     this.#before = recent.length === 0 ? 1 : entries[0]?.seq ?? 1;
-    this.#found = recent.filter(({ seq }) => !this.#gone.delete(seq)).filter(({ kind, sender }) => sender === this.#sender && (kind === "message" || kind === "action")).map(({ seq }) => seq);
+    this.#toRecall = recent.filter(({ seq }) => !this.#alreadyRecalled.delete(seq)).filter(({ kind, sender }) => sender === this.#sender && (kind === "message" || kind === "action")).map(({ seq }) => seq);
   }
   async #recall(seq) {
     try {
@@ -29124,7 +28854,7 @@ var SenderRecall = class {
       if (code !== Code.Forbidden && code !== Code.TargetNotFound) throw error;
       this.refused++;
     }
-    this.#found.pop();
+    this.#toRecall.pop();
   }
 };
 
@@ -29217,6 +28947,30 @@ export {
   watchInbox
 };
 /*!
+@noble/hashes
+
+The MIT License (MIT)
+
+Copyright (c) 2022 Paul Miller (https://paulmillr.com)
+
+Permission is hereby granted, free of charge, to any person obtaining a copy
+of this software and associated documentation files (the “Software”), to deal
+in the Software without restriction, including without limitation the rights
+to use, copy, modify, merge, publish, distribute, sublicense, and/or sell
+copies of the Software, and to permit persons to whom the Software is
+furnished to do so, subject to the following conditions:
+
+The above copyright notice and this permission notice shall be included in
+all copies or substantial portions of the Software.
+
+THE SOFTWARE IS PROVIDED “AS IS”, WITHOUT WARRANTY OF ANY KIND, EXPRESS OR
+IMPLIED, INCLUDING BUT NOT LIMITED TO THE WARRANTIES OF MERCHANTABILITY,
+FITNESS FOR A PARTICULAR PURPOSE AND NONINFRINGEMENT. IN NO EVENT SHALL THE
+AUTHORS OR COPYRIGHT HOLDERS BE LIABLE FOR ANY CLAIM, DAMAGES OR OTHER
+LIABILITY, WHETHER IN AN ACTION OF CONTRACT, TORT OR OTHERWISE, ARISING FROM,
+OUT OF OR IN CONNECTION WITH THE SOFTWARE OR THE USE OR OTHER DEALINGS IN
+THE SOFTWARE.
+
 @bufbuild/protobuf
 
 Copyright 2021-2026 Buf Technologies, Inc.
@@ -29284,30 +29038,6 @@ WITHOUT WARRANTIES OR CONDITIONS OF ANY KIND, either express or implied.
 See the License for the specific language governing permissions and
 limitations under the License.
 Native Uint8Array.prototype.setFromBase64, if the runtime provides it.
-
-@noble/hashes
-
-The MIT License (MIT)
-
-Copyright (c) 2022 Paul Miller (https://paulmillr.com)
-
-Permission is hereby granted, free of charge, to any person obtaining a copy
-of this software and associated documentation files (the “Software”), to deal
-in the Software without restriction, including without limitation the rights
-to use, copy, modify, merge, publish, distribute, sublicense, and/or sell
-copies of the Software, and to permit persons to whom the Software is
-furnished to do so, subject to the following conditions:
-
-The above copyright notice and this permission notice shall be included in
-all copies or substantial portions of the Software.
-
-THE SOFTWARE IS PROVIDED “AS IS”, WITHOUT WARRANTY OF ANY KIND, EXPRESS OR
-IMPLIED, INCLUDING BUT NOT LIMITED TO THE WARRANTIES OF MERCHANTABILITY,
-FITNESS FOR A PARTICULAR PURPOSE AND NONINFRINGEMENT. IN NO EVENT SHALL THE
-AUTHORS OR COPYRIGHT HOLDERS BE LIABLE FOR ANY CLAIM, DAMAGES OR OTHER
-LIABILITY, WHETHER IN AN ACTION OF CONTRACT, TORT OR OTHERWISE, ARISING FROM,
-OUT OF OR IN CONNECTION WITH THE SOFTWARE OR THE USE OR OTHER DEALINGS IN
-THE SOFTWARE.
 
 fflate
 

@@ -1,3 +1,4 @@
+/** What a banned user may still know of a group. */
 import type { Folkmoot } from "./client.js";
 export interface Ban {
     /** Name of the group. */

@@ -1,3 +1,4 @@
+/** Reads the claims of a token. Only nodes verify it. */
 export declare function claimsOf(token: string): {
     exp?: unknown;
     iss?: unknown;

@@ -10,18 +10,17 @@ export declare class EdgeList {
     readonly follows: boolean;
     /** When the client has last left a node because it was silent. */
     leftSilentAt: number;
+    /** Returns the address of a node, or of any node without an argument. */
+    readonly url: (edge?: EdgeInfo) => string;
     constructor(urls: readonly string[], cluster: ClusterName | undefined, platform: Platform);
     /** The address to try next. */
     get first(): string;
     /** All addresses, in their order. */
     get all(): readonly string[];
-    /** Number of addresses. */
-    get count(): number;
     /** Tries another address next. */
     firstFailed(): void;
     /** Tries these nodes first from now on, and after a restart of the application. */
     recommend(edges: readonly EdgeInfo[]): void;
-    url(edge: EdgeInfo): string;
 }
 /** Looks for nearer nodes. */
 export declare class EdgeFinder {

@@ -41,10 +41,14 @@ export declare const closedError: (what?: string) => FolkmootError;
 export declare const protocolError: (what: string) => FolkmootError;
 export declare const encryptionError: (name: string, message: string, temporary?: boolean) => FolkmootError;
 export declare const noEncryption: () => FolkmootError;
+/** Makes the error with which a server would refuse a request, for a check that the client does itself. */
+export declare const refusalError: (code: number, message: string) => FolkmootError;
 export declare const deadlineError: () => FolkmootError;
 /** Whether the same request can succeed later, perhaps at another node. A node whose disk has failed ends its sessions. */
 export declare const canSucceedLater: (error: FolkmootError) => boolean;
 /** For calls that programs rarely await: only one that does learns of a failure. Node ends at an unhandled rejection. */
 export declare function ignorable<T>(result: Promise<T>): Promise<T>;
+/** A handler for `catch` that turns `not_found` into undefined, and rethrows other errors. */
+export declare function unlessNotFound(error: unknown): undefined;
 /** Turns any thrown value into a FolkmootError. */
 export declare function asError(thrown: unknown): FolkmootError;

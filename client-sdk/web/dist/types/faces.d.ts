@@ -1,4 +1,3 @@
-/** Caches the users' names and pictures ("faces") that a server has sent along with messages. */
 import type { Person } from "./gen/folkmoot/v1/client_pb.js";
 /** The name and picture that a message shows for its sender. */
 export interface Face {

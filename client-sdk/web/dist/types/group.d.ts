@@ -5,7 +5,8 @@ import type { Entry } from "./entry.js";
 import { FolkmootError } from "./errors.js";
 import type { GroupInfo } from "./gen/folkmoot/v1/client_pb.js";
 import { Media } from "./media.js";
-import { GroupLive, type LiveOptions } from "./group_live.js";
+import { GroupLive } from "./group_live.js";
+import type { LiveOptions } from "./group_requests.js";
 import { type GroupSettings, type SettingsChange } from "./group_settings.js";
 import type { GroupHead, OwnChange, QueuedPost, TextEdit } from "./group_types.js";
 import type { IncomingMessage, IncomingOptions } from "./incoming/types.js";
@@ -117,7 +118,8 @@ export declare class Group extends GroupLive {
     discard(outgoing: Outgoing): void;
     /**
      * Removes a message that waits or has failed, and recalls it if an attempt has arrived. Returns false if a server has
-     * confirmed it. Also returns false for a red packet that may be paid: that is removed, and fails with `outcome_unknown`.
+     * confirmed it. A red packet or a command for a bot (a text that begins with "/") cannot be recalled. If it may have been
+     * sent, which a client with a store can never rule out, it is removed and fails with `outcome_unknown`, and the result is false.
      */
     cancel(outgoing: Outgoing): boolean;
     /**

@@ -1,18 +1,8 @@
 import { GroupRequests } from "./group_requests.js";
-import type { GroupOptions } from "./group_types.js";
-import type { IncomingHost } from "./incoming/host.js";
 import type { StreamOptions, StreamPost, StreamWriter } from "./live/types.js";
-/**
- * The options of a group, plus `host`. A stream writer can outlive its `Group`, so it gets the client's sessions from
- * `host`.
- */
-export type LiveOptions = GroupOptions & {
-    readonly host: IncomingHost;
-};
 /** A base class of `Group`, with the methods for live rooms. */
 export declare abstract class GroupLive extends GroupRequests {
     #private;
-    constructor(bytes: Uint8Array, options: LiveOptions);
     abstract flush(): Promise<void>;
     /** Whether the user reads the group without being a member. A watcher sends only counts, and has no read position. */
     get watching(): boolean;

@@ -1,4 +1,3 @@
-/** An open group's side of the client's outbox: adds items to it, and shows the waiting ones in the group's view. */
 import type { Entry } from "./entry.js";
 import type { FolkmootError } from "./errors.js";
 import type { Outbox } from "./outbox.js";
@@ -16,6 +15,7 @@ export declare class GroupOutbox {
     /** Only `Group` calls this constructor. */
     constructor(id: string, outbox: Outbox, timeline: Timeline);
     get messages(): readonly Outgoing[];
+    /** The furthest read mark of this group that is waiting in the outbox. */
     get mark(): ReturnType<Outbox["markOf"]>;
     send(message: NewMessage & Preparations, handoverId: string | undefined, sources?: Item["sources"]): Outgoing;
     /** Resolves with the seq of a message. If a server refuses it, it does not stay in the outbox. */
@@ -27,6 +27,7 @@ export declare class GroupOutbox {
      * group.
      */
     with<K extends "retry" | "sendNow" | "discard" | "cancel">(action: K, outgoing: Outgoing): ReturnType<Outbox[K]> | false;
+    /** Ends the pause before the group's read mark. With `isAtOnce`, the mark is sent during this call. */
     hurry(isAtOnce: boolean): void;
     flush(): Promise<void>;
     /** Whether a server has confirmed this entry of the timeline. */

@@ -1,15 +1,22 @@
-/** The methods of a group that only send requests to a server, and change none of the group's local state. */
 import { Emitter } from "./emitter.js";
 import type { GroupSettings } from "./group_settings.js";
 import type { GroupEvents, GroupOptions } from "./group_types.js";
+import type { IncomingHost } from "./incoming/host.js";
 import type { MemberPage, MemberQuery, ReactorPage, ReactorQuery, ReaderPage, ReaderQuery, Receipts } from "./members.js";
 import { type ThreadPage, type ThreadQuery } from "./messages.js";
 import type { Message } from "./view.js";
+/**
+ * The options of a group, plus `host`. A stream writer can outlive its `Group`, so it gets the client's sessions from
+ * `host`.
+ */
+export type LiveOptions = GroupOptions & {
+    readonly host: IncomingHost;
+};
 /** A base class of `Group`, with the methods that only send requests. */
 export declare abstract class GroupRequests extends Emitter<GroupEvents> {
     #private;
     readonly id: string;
-    constructor(bytes: Uint8Array, options: GroupOptions);
+    constructor(bytes: Uint8Array, options: LiveOptions);
     abstract settings(): Promise<GroupSettings>;
     abstract get knownSettings(): GroupSettings | undefined;
     /** Deletes messages for this user, on all devices. Nobody else notices. Resolves and rejects like `set`. */

@@ -15,6 +15,8 @@ export declare function base32Encode(bytes: Uint8Array): string;
 export declare function base32Decode(text: string, length: number): Uint8Array | undefined;
 /** Returns the text of a user id. Throws a TypeError if the bytes are not a user id. */
 export declare const userIdText: (id: Uint8Array) => string;
+/** Like `userIdText`, but returns an empty text for the empty id, which stands for the system. */
+export declare const userIdOrEmpty: (id: Uint8Array) => string;
 /** Returns the bytes of a user id. Throws a TypeError if the text is not a user id. */
 export declare const userIdBytes: (text: string) => Uint8Array;
 /** Returns the text of the id of a group of any kind. Throws a TypeError if the bytes are not a group id. */
@@ -33,6 +35,8 @@ export declare function messageIdText(id: Uint8Array): string;
 export declare function messageIdBytes(text: string): Uint8Array;
 /** Returns the text of the id of an uploaded file. Throws a TypeError if the bytes are not such an id. */
 export declare function objectIdText(id: Uint8Array): string;
+/** Like `objectIdText`, but returns undefined for the empty id, which stands for no file. */
+export declare const objectIdIfAny: (id: Uint8Array) => string | undefined;
 /** Returns the bytes of the id of an uploaded file. Throws a TypeError if the text is not such an id. */
 export declare function objectIdBytes(text: string): Uint8Array;
 /** Returns the text of a client message id. */

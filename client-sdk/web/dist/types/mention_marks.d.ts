@@ -1,7 +1,3 @@
-/**
- * Unread mentions. They do not follow the read positions, which the user's own messages move too: a server lists each
- * one until a mark ends it.
- */
 import type { Entry } from "./entry.js";
 import type { UnreadMention as WireMention } from "./gen/folkmoot/v1/threads_pb.js";
 import type { Waiting } from "./outbox_records.js";
@@ -13,7 +9,7 @@ export interface UnreadMention {
     readonly entry: number;
     /** For a reply that counts only in its thread: the seq of the thread's first message. */
     readonly thread?: number;
-    /** A mention of all members, and not by name. */
+    /** Whether it mentions all members, rather than this user by name. */
     readonly isForAll: boolean;
 }
 export declare const mentionFromWire: ({ seq, entry, thread, ofAll }: Omit<WireMention, "$typeName">) => UnreadMention;

@@ -3,6 +3,7 @@ import { type Attachment } from "./attachments.js";
 import { type Role } from "./gen/folkmoot/v1/entry_pb.js";
 import type { GroupOutbox } from "./group_outbox.js";
 import type { LinkPreview } from "./link_preview.js";
+import type { TextEdit } from "./outbox_records.js";
 import type { Session } from "./session.js";
 /** A page of banned users. */
 export interface BanPage {
@@ -21,15 +22,10 @@ export declare class Moderation {
     /** `Group` makes it. `session` throws while the client is disconnected. */
     constructor(group: Uint8Array, session: () => Session, outbox: GroupOutbox);
     /** Replaces text, kind, data and link preview of a message of this user. What you leave out, the message no longer has: `group.editText` keeps it. */
-    edit(seq: number, text: string, { kind, data, preview, mentions, removedMentions, removesMentionOfAll, keptFiles }?: {
+    edit(seq: number, text: string, { kind, data, preview, mentions, removedMentions, removesMentionOfAll, keptFiles }?: Omit<TextEdit, "preview"> & {
         readonly kind?: string | undefined;
         readonly data?: AppData | undefined;
         readonly preview?: LinkPreview | undefined;
-        /** Ids of users that the new text mentions, in addition to those of the message. */
-        readonly mentions?: readonly string[] | undefined;
-        /** Ids of users that the message no longer mentions. */
-        readonly removedMentions?: readonly string[] | undefined;
-        readonly removesMentionOfAll?: boolean | undefined;
         /** The `attachments` of the message, which every edit keeps. With an empty text, lists then name them, such as "[photo]". */
         readonly keptFiles?: readonly Attachment[] | undefined;
     }): Promise<number>;

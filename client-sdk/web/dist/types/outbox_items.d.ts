@@ -21,7 +21,7 @@ export interface Item {
     isStored?: boolean;
     /** Whether the store had the item when this client started. */
     isLeftOver?: boolean;
-    /** These three as in `Outgoing`. */
+    /** `isHeldUp`, `isKept` and `uploads` are described in `Outgoing`. */
     isHeldUp: boolean;
     isKept: boolean | undefined;
     uploads?: readonly Upload[] | undefined;
@@ -31,6 +31,8 @@ export interface Item {
     kept?: Promise<void>;
     /** Whether this tab has a request for the item in flight. */
     isSending?: boolean;
+    /** The number of this client's attempts that the group's home has not refused. Any of them may have succeeded. */
+    unrefusedAttempts: number;
     /** The session whose server is known to have the same history of the group as the record refers to. */
     checkedIn?: Session | undefined;
     /** For a read mark: whether the tab that made it is connected, and so sends it itself. */
@@ -60,9 +62,11 @@ export interface ItemsHooks {
     serves(group: string): boolean;
     /** Called when an item enters the outbox, where it waits until its `done` settles. */
     added(item: Item): void;
-    /** An item is new, has another state, or is gone. */
+    /** Called when an item is new, has another state, or has left the outbox. */
     changed(item: Item): void;
 }
+/** Identifies a record also after it has left the outbox. It includes `order`, because a program can reuse a `handoverId`. */
+export declare const recordKey: ({ id, order }: Waiting) => string;
 export declare abstract class OutboxItems {
     #private;
     protected session: Session | undefined;
@@ -109,7 +113,7 @@ export declare abstract class OutboxItems {
     protected waits(item: Item): boolean;
     /** Changes a record. Resolves when it is stored, and the other tabs are told. */
     protected update(item: Item, change: Partial<Waiting>): Promise<void>;
-    /** Takes an item out of the outbox of all tabs. */
+    /** Takes an item out of the outbox of all tabs. `isHeard` means that the other tabs already know. */
     protected end(item: Item, result: number | FolkmootError, isHeard?: boolean): void;
     protected fail(item: Item, error: FolkmootError): void;
     /**
@@ -117,5 +121,6 @@ export declare abstract class OutboxItems {
      * have not arrived.
      */
     protected load(only?: Item): Promise<void>;
+    /** Broadcasts a note to the other tabs. */
     protected tell(note: Note): void;
 }

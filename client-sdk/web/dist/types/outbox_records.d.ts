@@ -8,7 +8,7 @@ import type { Upload, UploadOptions } from "./upload.js";
 export declare const HANDED_OVER = "handed over ";
 /** The prefix of the id of every record that is not a message. */
 export declare const CHANGE = "change ";
-/** The result of a join with a link if the admins have to decide. */
+/** The result of a join with a link, in place of a seq, if the admins have yet to approve it. */
 export declare const ASKED = -1;
 /** `accepted`: stored in this region; the group's home is unreachable, so the message is not in the log yet. */
 export type SendState = "sending" | "accepted" | "committed" | "failed";
@@ -146,6 +146,7 @@ export interface Anchor {
     readonly chain: string;
 }
 export type ErrorFields = Pick<FolkmootError, "code" | "name" | "message" | "temporary" | "reason">;
+/** The fields that the outbox adds to an `Action` to send it. */
 export interface Progress {
     readonly id: string;
     readonly group: string;
@@ -167,9 +168,10 @@ export interface Progress {
     /** Why a server refused the message. */
     readonly error?: ErrorFields | undefined;
 }
+/** A record of the outbox: what the user has done, and how far its sending has come. */
 export type Waiting = Action & Progress;
 export declare const isUnprepared: ({ files, unfinished }: Preparations) => boolean;
-/** Stands for `files` among the attachments of a record. It cannot be encoded, so no tab sends the message without them. */
+/** A placeholder attachment for `files`. It cannot be encoded, so no tab sends the message without its files. */
 export declare const NOT_UPLOADED: Attachment;
 export declare function withFiles(message: NewMessage & Preparations, files: readonly WaitingFile[]): NewMessage & Preparations;
 export declare function waitingFile({ name, type, size, address, options }: Upload): WaitingFile;

@@ -26,15 +26,14 @@ export type Request = Exclude<ClientFrame["request"], {
 export type RequestShape = Exclude<MessageInitShape<typeof ClientFrameSchema>["request"], undefined | {
     case: undefined;
 }>;
-type Body = Exclude<ServerFrame["body"], {
+/** A message that the server sends without a request. */
+export type PushBody = Exclude<ServerFrame["body"], {
     case: undefined;
 }>;
-/** A message that the server sends without a request. */
-export type PushBody = Body;
 /** The name of a reply. */
-export type ReplyCase = Body["case"];
+export type ReplyCase = PushBody["case"];
 /** The reply of that name. */
-export type Reply<K extends ReplyCase> = Extract<Body, {
+export type Reply<K extends ReplyCase> = Extract<PushBody, {
     case: K;
 }>["value"];
 /** Returns the error of a close frame. Servers close with 4000 plus an error code, and the text `<code> <reason>`. */
@@ -57,7 +56,7 @@ export interface SessionHooks {
         leftSilentAt: number;
     };
     /** Called for each message that the server sends without a request. */
-    push(body: Body): void;
+    push(body: PushBody): void;
     /** Called before the handshake, so that the caller can end it. */
     opening?(session: Session): void;
 }
@@ -106,4 +105,3 @@ export declare class Session {
     /** Checks whether the connection still works, without waiting for the next heartbeat. */
     check(): void;
 }
-export {};

@@ -1,7 +1,3 @@
-/**
- * Remembers how far the user has read threads, and which ones they follow, until the responses of a server include
- * these changes.
- */
 import type { ThreadState } from "./gen/folkmoot/v1/threads_pb.js";
 import type { Item } from "./outbox_items.js";
 /** A thread that the user follows, or has stopped following. */

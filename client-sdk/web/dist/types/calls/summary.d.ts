@@ -29,5 +29,5 @@ export interface CallSummary {
  */
 export declare const beginsCall: ({ header, text }: Entry) => boolean;
 /** Converts the protocol's state of a call into a `CallSummary`. `own` is this user's `RingAnswer`. */
-export declare const summaryOf: (told?: CallValue, own?: number) => CallSummary;
+export declare const summaryOf: (value?: CallValue, own?: number) => CallSummary;
 export declare const answerToWire: (call: CallSummary | undefined) => number;

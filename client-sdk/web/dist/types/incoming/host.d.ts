@@ -3,7 +3,7 @@ import { FolkmootError } from "../errors.js";
 import type { PushBody, Session } from "../session.js";
 import type { IncomingOptions } from "./types.js";
 export interface NewsListener {
-    /** The group may have new entries: up to `seq`, if that is known. */
+    /** Reports that the group may have new entries: up to `seq`, if that is known. */
     heard(group: string, seq?: number): void;
     pushed(group: string, body: PushBody): void;
 }

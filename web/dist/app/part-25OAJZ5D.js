@@ -1,0 +1,1 @@
+import{a as o,b as r}from"./part-RYMAHQCB.js";import"./part-WXWEDBCI.js";import"./part-B7TTIYMH.js";import"./part-7SK7ZXMF.js";import"./part-Z3LSCAR7.js";import"./part-X5GADKXX.js";import"./part-XCJGLTNR.js";import"./part-F45VHSNP.js";import"./part-BC764GDK.js";export{r as EncryptionPanel,o as EncryptionSummary};

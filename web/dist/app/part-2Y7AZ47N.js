@@ -1,1 +1,0 @@
-import{a as i,b as e,c as f,d as x,e as a,f as b}from"./part-VXMWM6IA.js";import"./part-JPLTKH4Z.js";import{Zd as o,_d as r,ae as m,be as p,de as t}from"./part-W6GLHMK5.js";export{b as Confirm,a as Dialog,f as Menu,e as Popover,o as anchorOf,t as copy,r as pointOf,p as retract,m as tell,i as useBackCloses,x as useModal};

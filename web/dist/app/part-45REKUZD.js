@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m,d as p}from"./part-G4UDAR4C.js";import"./part-3NUBK3QJ.js";import"./part-JPLTKH4Z.js";import"./part-W6GLHMK5.js";export{p as CountSender,o as refuseEncrypted,r as sendValue,m as stopStream};

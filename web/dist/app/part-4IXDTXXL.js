@@ -1,1 +1,0 @@
-import{a as o}from"./part-E2FCL7TS.js";import"./part-ELQXY5P6.js";import"./part-CL3X4GMI.js";import"./part-AXBFBIH5.js";import"./part-UB6SA7NZ.js";import"./part-VXMWM6IA.js";import"./part-JPLTKH4Z.js";import"./part-W6GLHMK5.js";export{o as Devices};

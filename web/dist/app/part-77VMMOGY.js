@@ -1,1 +1,0 @@
-import{c as o,d as r,e as m,f as p,g as t}from"./part-JFI7BXAC.js";import"./part-VXMWM6IA.js";import"./part-JPLTKH4Z.js";import"./part-W6GLHMK5.js";export{p as PacketCard,t as UnsentPacket,o as useEnded,m as useIsDirect,r as useStateOf};

@@ -1,0 +1,1 @@
+import{c as o,d as r,e as m}from"./part-FPGPFXGX.js";import"./part-AFJFVIUY.js";import"./part-TDIQNRZZ.js";import"./part-F45VHSNP.js";import"./part-BC764GDK.js";export{r as beginStream,o as ending,m as streamInGroup};

@@ -1,1 +1,0 @@
-import{c as o,d as r,e as m}from"./part-52EFD7VS.js";import"./part-G4UDAR4C.js";import"./part-3NUBK3QJ.js";import"./part-JPLTKH4Z.js";import"./part-W6GLHMK5.js";export{r as beginStream,o as ending,m as streamInGroup};

@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-AABNPUN4.js";import"./part-BKPX6UQS.js";import"./part-6ZPVYDED.js";import"./part-JPLTKH4Z.js";import"./part-W6GLHMK5.js";export{o as NAMED_MOST,r as membersFor,m as search};

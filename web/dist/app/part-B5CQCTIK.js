@@ -1,0 +1,1 @@
+import{a as o}from"./part-E6HKUYTT.js";import"./part-NSFBK5TK.js";import"./part-43YDJWTF.js";import"./part-HA4NLQ3P.js";import"./part-FL2AIIRL.js";import"./part-X5GADKXX.js";import"./part-XCJGLTNR.js";import"./part-F45VHSNP.js";import"./part-BC764GDK.js";export{o as Devices};

@@ -1,1 +1,0 @@
-import{g as o,h as r,i as m}from"./part-WZCQAVN6.js";import"./part-VXMWM6IA.js";import"./part-JPLTKH4Z.js";import"./part-W6GLHMK5.js";export{r as setNotifications,o as showNotification,m as useNotifications};

@@ -1,0 +1,1 @@
+import{a as o,b as r,c as m}from"./part-2RIZORF3.js";import"./part-VKCAJTGL.js";import"./part-RNMAUABJ.js";import"./part-TYSRQNDO.js";import"./part-X5GADKXX.js";import"./part-XCJGLTNR.js";import"./part-F45VHSNP.js";import"./part-BC764GDK.js";export{o as NewNotices,m as Notices,r as NoticesSetting};

@@ -1,0 +1,1 @@
+import{a as o,b as r}from"./part-B4BMDVLA.js";import"./part-VKCAJTGL.js";import"./part-RNMAUABJ.js";import"./part-X5GADKXX.js";import"./part-XCJGLTNR.js";import"./part-F45VHSNP.js";import"./part-BC764GDK.js";export{o as Report,r as ReportMessage};

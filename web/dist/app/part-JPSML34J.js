@@ -1,0 +1,1 @@
+import{a as e,b as f,c as x,d as a,e as b,f as c}from"./part-XCJGLTNR.js";import"./part-F45VHSNP.js";import{fe as o,ge as r,ie as m,je as p,ke as t,me as i}from"./part-BC764GDK.js";export{c as Confirm,b as Dialog,x as Menu,f as Popover,o as anchorOf,i as copy,r as pointOf,t as retract,m as tell,p as tellFailure,e as useBackCloses,a as useModal};

@@ -1,0 +1,1 @@
+import{a as o,b as r}from"./part-HUR2TNLL.js";import"./part-EIRUAHKA.js";import"./part-3MSYEVN2.js";import"./part-43YDJWTF.js";import"./part-HA4NLQ3P.js";import"./part-FL2AIIRL.js";import"./part-X5GADKXX.js";import"./part-XCJGLTNR.js";import"./part-F45VHSNP.js";import"./part-BC764GDK.js";export{r as ApproveLink,o as PasteLink};

@@ -1,0 +1,1 @@
+import{c as o,d as r,e as m,f as p,g as t}from"./part-ZQKAWSUP.js";import"./part-XCJGLTNR.js";import"./part-F45VHSNP.js";import"./part-BC764GDK.js";export{p as PacketCard,t as UnsentPacket,o as useEnded,m as useIsDirect,r as useStateOf};

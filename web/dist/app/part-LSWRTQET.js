@@ -1,0 +1,1 @@
+import{a as o,b as r,c as m}from"./part-EHSY4QGZ.js";import"./part-EDTCO3SP.js";import"./part-2XMDE566.js";import"./part-F45VHSNP.js";import"./part-BC764GDK.js";export{o as NAMED_MOST,r as membersFor,m as search};

@@ -1,1 +1,0 @@
-import{a as o}from"./part-5U3A5QGG.js";import"./part-3P5BLLZI.js";import"./part-F3PQDVUU.js";import"./part-HCZ7QNPJ.js";import"./part-73UKWVYJ.js";import"./part-C63WKQ3N.js";import"./part-5LOU7FCE.js";import"./part-P6WRCEUO.js";import"./part-EMWYKMHD.js";import"./part-INIDPLL5.js";import"./part-JPLTKH4Z.js";import"./part-W6GLHMK5.js";export{o as notebookOf};

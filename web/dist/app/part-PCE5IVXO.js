@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-6PXGFRFU.js";import"./part-WHBUQ5HH.js";import"./part-3MSYEVN2.js";import"./part-CL3X4GMI.js";import"./part-AXBFBIH5.js";import"./part-UB6SA7NZ.js";import"./part-VXMWM6IA.js";import"./part-JPLTKH4Z.js";import"./part-W6GLHMK5.js";export{r as ApproveLink,o as PasteLink};

@@ -1,1 +1,0 @@
-import{c as f,d as T,he as d}from"./part-W6GLHMK5.js";var o=f(T(),1);var c=100;function p(t,s){let{typed:e}=d(),[,r]=(0,o.useReducer)(n=>n+1,0),i=n=>{e.delete(t),n!==void 0&&e.set(t,n);for(let u of[...e.keys()].slice(0,-c))e.delete(u);r()};return[e.get(t)??s,i]}export{p as a};

@@ -1,1 +1,0 @@
-import{a as o,b as r,c as m}from"./part-4RDJWVXJ.js";import"./part-MXGENHTT.js";import"./part-4NMIUX3X.js";import"./part-PTSTN5QY.js";import"./part-VXMWM6IA.js";import"./part-JPLTKH4Z.js";import"./part-W6GLHMK5.js";export{o as NewNotices,m as Notices,r as NoticesSetting};

@@ -1,0 +1,1 @@
+import{g as o,h as r,i as m}from"./part-TFSEQK72.js";import"./part-XCJGLTNR.js";import"./part-F45VHSNP.js";import"./part-BC764GDK.js";export{r as setNotifications,o as showNotification,m as useNotifications};

@@ -1,0 +1,1 @@
+import{a as o,b as r,c as m,d as p}from"./part-AFJFVIUY.js";import"./part-TDIQNRZZ.js";import"./part-F45VHSNP.js";import"./part-BC764GDK.js";export{p as CountSender,o as refuseEncrypted,r as sendValue,m as stopStream};

@@ -1,0 +1,1 @@
+import{a as o}from"./part-YUBJIQ63.js";import"./part-MB5HECS3.js";import"./part-IGDJIUJZ.js";import"./part-43WFN62C.js";import"./part-LF6ZWALY.js";import"./part-T7Y2OHPX.js";import"./part-X57KA76N.js";import"./part-7TKI42BG.js";import"./part-S7FAQEGG.js";import"./part-JHKOG42N.js";import"./part-F45VHSNP.js";import"./part-BC764GDK.js";export{o as notebookOf};

@@ -1,1 +1,0 @@
-import{Te as i,c,d as f}from"./part-W6GLHMK5.js";var t=c(f(),1);function d(o){let s=i(),[,m]=(0,t.useReducer)(e=>e+1,0),n=o.filter(({user:e,until:u})=>e!==s&&u>Date.now()),r=Math.min(...n.map(({until:e})=>e));return(0,t.useEffect)(()=>{if(r===1/0)return;let e=setTimeout(m,r-Date.now()+50);return()=>clearTimeout(e)},[r]),n}export{d as a};

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-QVF7XV7V.js";import"./part-T4HSTUZC.js";import"./part-4E6KQLWB.js";import"./part-6ESXJCLA.js";import"./part-3HT7NGEX.js";import"./part-VXMWM6IA.js";import"./part-JPLTKH4Z.js";import"./part-W6GLHMK5.js";export{r as EncryptionPanel,o as EncryptionSummary};

@@ -1,1 +1,0 @@
-import{a as o,b as r}from"./part-WAJA5HFM.js";import"./part-MXGENHTT.js";import"./part-4NMIUX3X.js";import"./part-VXMWM6IA.js";import"./part-JPLTKH4Z.js";import"./part-W6GLHMK5.js";export{o as Report,r as ReportMessage};
