@@ -14,26 +14,27 @@ use utoipa::ToSchema;
 pub struct EntryLine {
     /// Number of the entry in the log.
     pub seq: u64,
-    /// `<placement generation>.<Raft term>`.
+    /// Leadership period in which the entry was written, as `<placement generation>.<Raft term>`.
     pub epoch: String,
-    /// Timestamp. The fixed width lets programs sort the text.
+    /// Timestamp from a hybrid logical clock. It has a fixed width, so timestamps can be sorted as
+    /// strings.
     pub hlc: String,
     /// Message id.
     pub id: String,
-    /// Chain hash after this entry, in hex.
+    /// Chained hash over this entry and all earlier ones, in hex.
     pub chain: String,
-    /// `message`, `action`, `join`, ...
+    /// Kind of the entry, such as `message`, `action` or `join`.
     pub kind: String,
     /// User id of the sender; empty: the system.
     pub sender: String,
     /// Nick of the sender when the entry was written.
     pub nick: String,
-    /// Name of the key with which an application wrote the entry; empty: none did.
+    /// Name of the key with which an application wrote the entry; empty if no application wrote it.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub key: String,
     /// Id that the client chose for the message; empty: the system wrote the entry.
     pub client_msg_id: String,
-    /// User id of the member whom the entry affects, such as a banned one; empty: nobody.
+    /// User id of the member whom the entry affects, such as a banned member; empty: nobody.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub subject: String,
     /// Number of the entry that this one changes or replies to; 0: none.

@@ -11,7 +11,8 @@ use utoipa::ToSchema;
 
 use crate::export::Line;
 
-/// How an action reached the node.
+/// How the caller accessed the node. `machine`: a command on the node's machine. `key`: a script's
+/// API key. `application`: your server's API key. `app`: the chat app.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum AccessWay {
@@ -29,7 +30,7 @@ pub enum AccessWay {
     App,
 }
 
-/// What became of an action.
+/// The result of an action.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum AuditOutcome {
@@ -44,7 +45,8 @@ pub enum AuditOutcome {
     Failed,
 }
 
-/// An entry of the audit log. The log fills in `id`, `time_ms`, `region` and `node`.
+/// An entry of the audit log. The node sets `id`, `time_ms`, `region` and `node` when it writes the
+/// entry.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct AuditEntry {
     /// Identifies the action. The entry written before the action and the one written after it have
@@ -68,7 +70,7 @@ pub struct AuditEntry {
     pub address: Option<IpAddr>,
     /// The name of the action, such as `node.drain`.
     pub action: String,
-    /// What the action concerns: a node, a group, a person.
+    /// The object of the action, such as a node, a group or a person.
     pub target: String,
     /// The values that the action replaced.
     pub old: Value,
@@ -143,7 +145,7 @@ impl AuditEntry {
     }
 }
 
-/// Selects actions. Empty fields select all.
+/// A filter for the actions in the audit log. An empty field matches every action.
 #[derive(Debug, Clone, Default, Serialize, Deserialize, ToSchema)]
 #[serde(default)]
 pub struct AuditFilter {
@@ -158,27 +160,28 @@ pub struct AuditFilter {
     pub until_ms: u64,
     /// Maximum number of actions in the page. 0 means 50.
     pub limit: usize,
-    /// `next` of the previous page.
+    /// To get the next page, pass the value of `next` from the previous answer.
     pub from: String,
 }
 
-/// An action, with its `seq` in the record of its region.
+/// An action, with its `seq` in the audit log of its region.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct AuditAction {
-    /// The number of the entry in the record. Null: the entry is still queued on this node's disk.
+    /// The sequence number of the entry in the region's audit log. Null: the entry is still queued
+    /// on this node's disk.
     #[schema(required)]
     pub seq: Option<u64>,
     #[serde(flatten)]
     pub entry: AuditEntry,
 }
 
-/// Actions, the newest first.
+/// A page of the audit log, with the newest action first.
 #[derive(Debug, Clone, Default, Serialize, Deserialize, ToSchema)]
 pub struct AuditPage {
     pub entries: Vec<AuditAction>,
     /// The names of the people and groups in the entries, by their ids.
     pub names: BTreeMap<String, String>,
-    /// Where the next page begins. Empty: this is the last one.
+    /// The value to pass as `from` for the next page. Empty on the last page.
     pub next: String,
     /// The regions that did not respond. Their actions are missing from this page and the following
     /// ones.
@@ -189,17 +192,17 @@ pub struct AuditPage {
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct AuditExportQuery {
     pub region: String,
-    /// `seq` of the last line that the caller has.
+    /// Exports only the entries after this `seq`.
     #[serde(default)]
     pub after: u64,
 }
 
-/// A part of a region's record, with its proof.
+/// A part of a region's audit log, with the hash chain that proves its integrity.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct AuditExport {
     pub record: String,
     pub lines: Vec<Line>,
-    /// `seq` of the record's last entry.
+    /// The `seq` of the last entry in the region's audit log.
     pub head: u64,
     /// How many entries are still queued on this node's disk.
     pub waiting: usize,

@@ -30,16 +30,16 @@ pub fn json_of(sealed: &SealedEntry) -> Option<String> {
     Some(content.data)
 }
 
-/// One entry in an export. The chain proves every field.
+/// One entry in an export of the audit log. The hash chain covers every field.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 #[schema(as = AuditLine)]
 pub struct Line {
     /// The id of the cluster, in hex.
     pub cluster: String,
-    /// The id of the region's record.
+    /// The id of the region's audit log.
     pub record: String,
-    /// The number of the entry in the record, starting at 1.
+    /// The sequence number of the entry in the region's audit log, starting at 1.
     pub seq: u64,
     /// The entry as JSON, wrapped in a string so that no program changes its bytes.
     pub entry: String,
@@ -47,7 +47,7 @@ pub struct Line {
     pub header: String,
     /// The salt of the stored entry, in hex.
     pub salt: String,
-    /// The hash that proves the record up to this entry, in hex.
+    /// The chained hash over this entry and all earlier ones, in hex.
     pub hash: String,
 }
 

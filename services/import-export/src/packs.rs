@@ -52,7 +52,7 @@ impl Drop for Downloading {
     }
 }
 
-/// The limits for imports, and the progress of the running one.
+/// The limits for imports, and the progress of the running import.
 #[derive(Debug, Serialize, Deserialize, ToSchema)]
 #[schema(as = ImportProgress)]
 pub struct ImportStatus {
@@ -62,7 +62,8 @@ pub struct ImportStatus {
     /// deletes nothing.
     pub kept_since_ms: u64,
     pub is_running: bool,
-    /// Number of groups that the running import has read. `messages` counts its messages.
+    /// Number of groups that the running import has read. `messages` is the number of messages that
+    /// it has read.
     pub groups: u64,
     pub messages: u64,
 }

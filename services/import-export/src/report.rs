@@ -21,7 +21,7 @@ const NOTES: usize = 10_000;
 #[schema(as = ImportCasesByReason)]
 pub struct Skipped(BTreeMap<String, Cases>);
 
-/// The number of times that an import has met one problem, with examples.
+/// How often one problem occurred during an import, with examples.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize, ToSchema)]
 #[schema(as = ImportCases)]
 struct Cases {
@@ -76,27 +76,28 @@ impl Skipped {
     }
 }
 
-/// The result of an import, or of its trial.
+/// The result of an import, or of a trial (a dry run of an import).
 #[derive(Debug, Default, Serialize, Deserialize, ToSchema)]
 #[schema(as = ImportReport)]
 pub struct Report {
     pub people: Vec<PersonReport>,
     pub groups: Vec<GroupReport>,
     pub skipped: Skipped,
-    /// What the import has decided about rights, for the operator to check.
+    /// The import's decisions about people's rights, which the operator should review.
     #[serde(default)]
     #[schema(required)]
     pub notes: Vec<String>,
-    /// Only in a trial: the changes needed so that nobody keeps more rights than the archive gives
-    /// them.
+    /// Filled only in a trial: the changes, such as removing a member, that would revoke the rights
+    /// which people have in the cluster but not in the pack.
     #[serde(default)]
     #[schema(required)]
     pub lost_rights: Vec<String>,
-    /// The groups of the pack that got no messages, because their owners may no longer read them.
+    /// The groups into which no messages were imported, because the group's owner has lost access
+    /// according to the pack and could not be replaced.
     #[serde(default)]
     #[schema(required)]
     pub held_back: Vec<String>,
-    /// The zero-based positions in the pack of all groups that get no messages.
+    /// The zero-based positions in the pack of all groups into which no messages are imported.
     #[serde(default)]
     #[schema(required)]
     pub left_out: Vec<usize>,
@@ -151,7 +152,7 @@ impl Report {
     }
 }
 
-/// A person of the pack, and their user in the cluster.
+/// A person in the pack, and the cluster's user to whom that person is mapped.
 #[derive(Debug, Default, Serialize, Deserialize, ToSchema)]
 #[schema(as = ImportedPerson)]
 pub struct PersonReport {

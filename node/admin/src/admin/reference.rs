@@ -10,26 +10,44 @@ use crate::access::{Right, Role};
 use crate::reference_page::{Page, check_file};
 
 const INTRODUCTION: &str = "\
-The [commands](commands.md) and the console use this API. Each route exists below `/admin/v1` on the \
-clients' port, and below `/v1` on the admin port: `/status` is `/v1/status` there. `/openapi.json` \
-describes the same for programs. Without `url`, the clients' port is 7443.
+The [commands](commands.md) and the console use this API. A node serves it on two ports. \
+On the port for chat clients, each route has the prefix `/admin/v1`. That port is 7443 by default, \
+unless the node's setting `url` is set. On the admin port (`127.0.0.1:7445` by default), the \
+prefix is `/v1`, as in `/v1/status`. The route `/openapi.json` returns the OpenAPI description.
 
 ```sh
 export FOLKMOOT_KEY=$(folkmoot key create --name deploy --role operator)
 curl -H \"Authorization: Bearer $FOLKMOOT_KEY\" https://chat.example.org/admin/v1/nodes
 ```
 
-- *Parameters* with `?` belong in the query. The body and the answer are JSON objects of the [types](#types) that their links describe.
-- *Roles* are [those that may use the route](../operating/roles.md). With *open*, it needs no key on the admin port.
-- *Audit* is the action in the audit log. A route with an action also takes `reason`, which the log keeps for ever.
-- A refusal is `{\"error\": {…}}` with an [error code](errors.md). Status 401 means that the key is missing, expired or revoked, and 403 that its role lacks the right. Parameters that are missing or of another type can instead get plain text, with status 400, 415 or 422.
-- The admin port refuses requests from web pages, and requests that address it by a domain name: use the IP address.";
+- *Parameters* with `?` belong in the query string. Request bodies and answers are JSON objects, and the tables link to their [types](#types).
+- *Roles* lists the [roles](../operating/roles.md) that may use the route. A route marked *open* needs no API key on the admin port.
+- *Audit* is the name under which the audit log records the request. An audited route also accepts the parameter `reason`, which the log stores permanently.
+- A refused request returns `{\"error\": {…}}` with an [error code](errors.md). Status 401 means that the key is missing, expired or revoked, and 403 that the key's role may not use the route. If a parameter is missing or has the wrong type, the error can be plain text instead, with status 400, 415 or 422.
+- The admin port refuses requests from web pages. It also refuses requests that address it by a domain name, so use its IP address.";
+
+const TERMS: &str = "\
+This page uses these terms, and the [glossary](../glossary.md) explains others:
+
+- A *group* is a conversation. Its log consists of *entries*, such as messages and joins, and an entry's *seq* is its sequence number. To *recall* a message is to delete it for everybody. A *sweep* recalls one person's messages in bulk.
+- A group's *home region* orders its messages. A person's home region stores their account. A *jurisdiction* is a set of regions whose data is stored only on the nodes of these regions.
+- A *shard* is a partition of a region's groups, replicated with Raft. It covers a range of the 65,536 *slots* to which groups are assigned. Its *voters* are the nodes that vote in its Raft group. To *drain* a node is to move all shards off it.
+- The *CA* is the cluster's own certificate authority. A *finding* is a problem that needs an operator. The *apply version* is the version of the rules by which the cluster applies changes; upgrades raise it.
+- A *hook* is an outgoing webhook, or a stream of events into NATS or Kafka. The *moderation check* (or *the check*) is your webhook that approves or refuses each message before delivery.
+- A *case* collects all reports about one message, group or person. A *hold* is a legal hold. The *archive* stores old messages in an S3 bucket. A *pack* is an export file of groups.
+- A *provider* is an OpenID Connect identity provider. A *sub* is a person's id at a provider, or in the tokens that your application signs.
+- While the *team* is turned on, users (*colleagues*) can find each other and all open groups in a directory. A *kind* of users is a class with the same rights, such as `guest`.
+- A credential, such as an API key, hook or bot, is [*paused*](../operating/roles.md#paused-keys-hooks-and-bots) when its creator loses the right to create it. It works again when an owner *adopts* it, and so becomes its creator.
+- A *laptop* is any computer that has obtained an API key with `folkmoot login`.";
 
 const MONITORING: [[&str; 2]; 3] = [
-    ["`GET /livez`", "`ok` while the process answers"],
+    [
+        "`GET /livez`",
+        "`ok`, as long as the node's process responds",
+    ],
     [
         "`GET /readyz`",
-        "`ready`, or status 503 and the reasons. Warnings follow on further lines. The clients' port has the same path without the reasons",
+        "`ready`, or status 503 with the reasons why the node is not ready. Warnings follow on further lines. The port for chat clients also serves `/readyz`, but omits the reasons",
     ],
     [
         "`GET /metrics`",
@@ -46,8 +64,12 @@ fn the_reference_page_is_current() {
     ];
     let mut page = Page::new("Admin API", &sources);
     page.text(INTRODUCTION);
+    page.text(TERMS);
     page.text("## Health checks and metrics");
-    page.text("On the admin port and at the address `metrics`, without `/v1` and without a key.");
+    page.text(
+        "A node serves these routes on the admin port, and at the address in its setting \
+         `metrics`. They have no prefix `/v1`, and need no API key.",
+    );
     let monitoring = MONITORING.map(|row| row.map(str::to_owned));
     page.table(["route", "answer"], monitoring);
     for (title, routes) in table::sections() {
@@ -104,7 +126,8 @@ fn link(name: &str) -> String {
 fn write_types(page: &mut Page, schemas: &Map<String, Value>) {
     page.text("## Types");
     page.text(
-        "A field with `?` may be absent. Fields that end in `_ms` are durations, or times since 1970.",
+        "A field marked with `?` may be absent. A field whose name ends in `_ms` is in \
+         milliseconds: either a duration, or a time since 1970 (Unix time).",
     );
     let row = |field: Field<'_>| {
         let sign = if field.is_required { "" } else { "?" };
@@ -156,7 +179,7 @@ fn type_of(schema: &Value) -> String {
             "array" if schema["items"].is_object() => {
                 format!("list of {}", type_of(&schema["items"]))
             }
-            "object" if values.is_object() => format!("names with {}", type_of(values)),
+            "object" if values.is_object() => format!("map of {}", type_of(values)),
             kind => kind.to_owned(),
         }));
     }

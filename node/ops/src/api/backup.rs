@@ -14,18 +14,21 @@ pub struct NewBackup {
     pub key_id: String,
     #[serde(default)]
     pub secret: String,
-    /// The public part of the recovery key. Default: the one that the cluster already has.
+    /// The public half of the recovery key, the key pair that encrypts the backup. Default: the
+    /// cluster's current public key.
     pub public_key: Option<String>,
-    /// What to do if the destination already has this cluster's backup. Set it if `public_key` is
-    /// meant only for a new destination.
+    /// What to do if the destination already has this cluster's backup. Set this field if
+    /// `public_key` should apply only when the destination has no such backup.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub if_known: Option<IfBackupKnown>,
-    /// States in which jurisdiction the destination lies. Required if the cluster has one.
+    /// The jurisdiction in which the destination is located. Required if the cluster has a
+    /// jurisdiction.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub jurisdiction: Option<String>,
 }
 
-/// What to do if the destination already has this cluster's backup, even under another URL.
+/// What to do if the destination already contains a backup of this cluster, even one made under
+/// another URL: keep that backup's key, or refuse the request.
 #[derive(Debug, Clone, Copy, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum IfBackupKnown {
@@ -60,36 +63,36 @@ pub struct BackupStatus {
     /// Backups are paused, because this restored cluster has not gone live yet.
     pub paused: bool,
     pub now_ms: u64,
-    /// All shards are saved up to this time. Null: some are not saved.
+    /// All shards are saved up to this time. Null: some shards are not saved yet.
     #[schema(required)]
     pub saved_ms: Option<u64>,
-    /// The earliest time that can be restored from the newest saved states.
+    /// The earliest time to which the cluster can be restored from the newest snapshots.
     pub from_ms: u64,
     /// The time of the last successful check.
     #[schema(required)]
     pub checked_ms: Option<u64>,
-    /// A node has not finished the requested backup round.
+    /// Whether a node is still working on the backup that `POST /backup/now` requested.
     pub busy: bool,
     pub unsaved_shards: Vec<u32>,
     pub silent_nodes: Vec<u32>,
     pub errors: Vec<String>,
 }
 
-/// What a round of the backup saves.
+/// Options for an immediate backup.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct BackupRound {
-    /// Also saves the whole state, not only what is new.
+    /// Also saves a full snapshot, in addition to the new data.
     #[serde(default)]
     pub state: bool,
 }
 
-/// What a backup can restore.
+/// The time ranges to which a backup can restore the cluster.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct BackupPeriods {
     /// The start and end of each restorable period, in milliseconds since 1970.
     #[schema(value_type = Vec<Vec<u64>>)]
     pub periods: Vec<(u64, u64)>,
-    /// The size without uploaded files.
+    /// The size of the backup in bytes, excluding uploaded files.
     pub bytes: u64,
     /// Descriptions of the parts of the backup that are not usable.
     pub problems: Vec<String>,
@@ -105,7 +108,7 @@ pub struct BackupCheck {
 /// A successful check with the recovery key, for the audit log.
 #[derive(Debug, Clone, Default, Serialize, Deserialize, ToSchema)]
 pub struct RecoveryKeyCheck {
-    /// The check has also restored the backup.
+    /// Whether the check included a trial restore of the backup.
     pub deep: Option<bool>,
 }
 
@@ -115,7 +118,7 @@ pub struct NotedBackupCheck {
     pub checked: bool,
 }
 
-/// How a restored cluster goes live.
+/// Options for going live, the step in which a restored cluster replaces the original cluster.
 #[derive(Debug, Clone, Default, Serialize, Deserialize, ToSchema)]
 pub struct GoLiveRequest {
     /// Replaces the original cluster, even if it still runs.
@@ -130,12 +133,13 @@ pub struct LiveCluster {
     /// The URL of its backup.
     #[schema(required)]
     pub backup: Option<String>,
-    /// `restore --at` with this time gives the last state of the original.
+    /// The time to pass to `restore --at` to restore the last state of the original cluster.
     #[schema(required)]
     pub original_until: Option<String>,
 }
 
-/// The result of an archive check after which no loss remains unresolved.
+/// The result of an archive check that found no missing or damaged objects, except those whose loss
+/// has been accepted.
 #[derive(Debug, Clone, Default, Serialize, Deserialize, ToSchema)]
 pub struct ArchiveCheck {
     pub objects: u64,
@@ -146,7 +150,7 @@ pub struct ArchiveCheck {
 /// Options for deleting the archive's obsolete objects.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct ArchivePurge {
-    /// Deletes them, although restores to earlier times may need them.
+    /// Deletes the obsolete objects, although a restore to an earlier time may need them.
     #[serde(default)]
     pub accept_loss: bool,
 }
@@ -155,13 +159,14 @@ pub struct ArchivePurge {
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct PurgedObjects {
     pub deleted: u64,
-    /// Kept because they were written within the last day, so the rows that refer to them may still
-    /// arrive.
+    /// The number of objects kept because they are less than a day old, so a group may still store
+    /// a reference to them.
     pub young: u64,
-    /// Kept because another cluster may need them.
+    /// The number of objects kept because another cluster that shares the bucket may need them.
     pub claimed: u64,
-    /// Kept because their groups have lost these messages.
+    /// The number of objects kept because they contain messages that their group has lost, for
+    /// example in a restore.
     pub lost: u64,
-    /// Kept because the homes of their groups do not answer.
+    /// The number of objects kept because their group's home region does not answer.
     pub unanswered: u64,
 }

@@ -11,10 +11,10 @@ use super::people::PersonName;
 /// Which cases to list.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct CaseQuery {
-    /// `next` of the previous answer.
+    /// To get the next page, pass the value of `next` from the previous answer.
     #[serde(default)]
     pub page: String,
-    /// Lists this person's decided cases, instead of the queue.
+    /// Lists the decided cases about this person, instead of the open cases.
     #[serde(default)]
     pub author: String,
 }
@@ -56,7 +56,7 @@ pub struct CaseSummary {
 /// What a case is about, and its state.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct CaseFacts {
-    /// `GROUP/SEQ`
+    /// The id of the case, in the form `GROUP/SEQ`.
     pub id: String,
     pub kind: CaseKind,
     /// Null if the case is about a person.
@@ -67,14 +67,14 @@ pub struct CaseFacts {
     pub open: bool,
     pub opened_ms: u64,
     pub reports: u64,
-    /// The number of reports by their reason, such as `spam`.
+    /// The number of reports for each reason, such as `spam`.
     pub reasons: BTreeMap<String, u64>,
     pub answered: bool,
     /// The latest decision.
     #[schema(required)]
     pub decision: Option<Decision>,
     pub regions: Vec<String>,
-    /// Increases with each copy of evidence, each answer of the author and each decision.
+    /// A counter that increases whenever the case receives evidence, an appeal or a decision.
     pub version: u64,
 }
 
@@ -95,7 +95,7 @@ pub struct CaseGroup {
     pub direct: bool,
 }
 
-/// The author of what was reported.
+/// The author of the reported content.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct CaseAuthor {
     #[schema(required)]
@@ -103,7 +103,8 @@ pub struct CaseAuthor {
     pub name: String,
 }
 
-/// An author with their current state. A null field is unknown.
+/// The author of reported content, with their current state. A field is null if its value is
+/// unknown.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct CurrentAuthor {
     #[serde(flatten)]
@@ -154,11 +155,11 @@ pub struct CaseHistory {
     pub answer: Option<AuthorAnswer>,
     /// The decisions so far, the oldest first.
     pub decisions: Vec<Verdict>,
-    /// Other cases of the author.
+    /// Other cases about the same author.
     pub earlier: Vec<EarlierCase>,
 }
 
-/// A report.
+/// One person's report in a case.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct CaseComment {
     #[schema(required)]
@@ -169,7 +170,7 @@ pub struct CaseComment {
     pub at_ms: u64,
 }
 
-/// The author's answer to a decision.
+/// The author's appeal against a moderator's decision.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct AuthorAnswer {
     pub text: String,
@@ -186,12 +187,12 @@ pub struct Verdict {
     #[schema(required)]
     pub by_name: Option<String>,
     pub at_ms: u64,
-    /// The end of a mute or a ban.
+    /// When the mute or ban ends.
     #[schema(required)]
     pub until_ms: Option<u64>,
 }
 
-/// Another case of an author, with its last measure.
+/// Another case about the same author, with the latest measure that a moderator took.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct EarlierCase {
     pub id: String,
@@ -201,23 +202,24 @@ pub struct EarlierCase {
     pub verdict: Verdict,
 }
 
-/// The copies of what was reported.
+/// The evidence of a case: copies of the reported content.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct CaseEvidence {
     /// The reported message, followed by its edits.
     pub versions: Vec<CaseMessage>,
     pub context: Vec<CaseMessage>,
-    /// What reporters say that an encrypted message contains.
+    /// The text of an encrypted message, as quoted by the reporters.
     #[schema(required)]
     pub quote: Option<String>,
-    /// The proofs, in base64.
+    /// For an encrypted message: the signed content that reporters' devices decrypted, in base64.
+    /// Nodes do not verify it.
     pub proofs: Vec<String>,
     #[schema(required)]
     pub profile: Option<CaseProfile>,
     pub items: Vec<CaseItem>,
 }
 
-/// The copy of a message.
+/// A copy of a message, kept as evidence.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct CaseMessage {
     pub seq: u64,
@@ -252,7 +254,7 @@ pub struct CaseFile {
 pub struct CaseAttachment {
     #[serde(flatten)]
     pub file: CaseFile,
-    /// The path of the thumbnail. The sender can make it show something other than the file.
+    /// The path of the thumbnail. The sender can supply a thumbnail that does not match the file.
     #[schema(required)]
     pub preview: Option<String>,
 }
@@ -266,7 +268,7 @@ pub struct CaseProfile {
     pub picture: Option<CaseFile>,
 }
 
-/// A note, sticker or emoji that the message shows.
+/// A shared note, sticker or custom emoji in the reported message.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 pub struct CaseItem {
     pub text: String,
@@ -283,7 +285,7 @@ pub struct NewDecision {
     pub decision: String,
     /// The reason, which is shown to the author.
     pub reason: Option<String>,
-    /// How long a mute or a ban lasts, or how far `remove_all` goes back.
+    /// The duration of a mute or ban. With `remove_all`: the maximum age of the messages to delete.
     pub seconds: Option<u64>,
     /// With `remove_all`: also disables the author.
     #[serde(default)]
@@ -291,7 +293,8 @@ pub struct NewDecision {
     /// With `remove_all`: also dissolves the groups that the author owns.
     #[serde(default)]
     pub dissolve: bool,
-    /// With a decision that removes a message: also deletes the note, sticker and emoji that it shows.
+    /// With a decision that removes a message: also deletes the shared note, sticker and custom
+    /// emoji in that message.
     #[serde(default)]
     pub items: bool,
     /// The `version` of the case that the moderator has seen.
@@ -303,7 +306,8 @@ pub struct NewDecision {
 pub struct DecidedCase {
     pub id: String,
     pub decision: Decision,
-    /// Whether the case stays open, because it has a newer answer or newer evidence.
+    /// Whether the case stays open, because an appeal or evidence has arrived that is newer than
+    /// the decision.
     pub open: bool,
     pub unreached: Unreached,
 }

@@ -3,7 +3,8 @@
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
-/// The regions and nodes that did not answer in time. The response lacks what only they know.
+/// The regions and nodes that did not answer in time. Data that only they store is missing from the
+/// response.
 #[derive(Debug, Clone, Default, Serialize, Deserialize, ToSchema)]
 pub struct Unreached {
     /// The names of the regions.
@@ -11,7 +12,7 @@ pub struct Unreached {
     pub nodes: Vec<NodeName>,
 }
 
-/// Names a node.
+/// Identifies a node.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct NodeName {
     /// The id of the node.
@@ -20,11 +21,11 @@ pub struct NodeName {
     pub region: String,
 }
 
-/// A group in a list. Most fields are null if its home does not answer.
+/// A group in a list. Most fields are null if the group's home region does not answer.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct GroupName {
     pub id: String,
-    /// Null for a direct chat, or if the home does not answer.
+    /// The group's name. Null for a direct chat, or if the group's home region does not answer.
     #[schema(required)]
     pub name: Option<String>,
     pub direct: bool,
@@ -36,6 +37,6 @@ pub struct GroupName {
     #[schema(required)]
     pub dissolved: Option<bool>,
     pub frozen: bool,
-    /// The name of its home region.
+    /// The name of the group's home region.
     pub home: String,
 }

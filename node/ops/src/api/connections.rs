@@ -15,7 +15,7 @@ pub struct RecentRequests {
     pub last_error_ms: Option<u64>,
     #[schema(required)]
     pub last_error: Option<String>,
-    /// The last request failed.
+    /// Whether the latest request failed.
     pub failing: bool,
 }
 
@@ -38,17 +38,18 @@ pub struct NewHook {
     #[arg(long = "group", value_name = "GROUP")]
     #[arg(help = "Only events of the group with this id; can be repeated [default: all]")]
     pub groups: Vec<String>,
-    /// Whether a hook without `groups` gets direct chats. By default it does not.
+    /// Whether a hook without `groups` gets the events of direct chats. By default it does not.
     #[arg(long, value_name = "yes|no", conflicts_with = "groups")]
     #[arg(value_parser = clap::builder::BoolishValueParser::new(), hide_possible_values = true)]
     #[arg(help = "Also the events of direct chats, which only an owner may ask for [default: no]")]
     pub direct_chats: Option<bool>,
-    /// How long a message is unread before the event `unread`: at most 7 days, by default 600 seconds.
+    /// How long a message must stay unread before the hook gets the event `unread`: at most 7 days,
+    /// by default 600 seconds.
     #[arg(long, value_name = "SECONDS")]
     #[arg(help = "How long a message is unread before the event `unread` [default: 600]")]
     pub unread_after_seconds: Option<u32>,
-    /// Groups of up to this many members have `recipients`, and the events `read`, `reaction` and
-    /// `unread`: at most 2,000, by default 100.
+    /// The member limit of a small group: at most 2,000, by default 100. Only small groups send the
+    /// events `read`, `reaction` and `unread`, and include `recipients` in their events.
     #[arg(long, value_name = "MEMBERS")]
     #[arg(
         help = "Groups of up to this many members have recipients, and the events `read`, `reaction` and `unread` [default: 100]"
@@ -73,14 +74,14 @@ pub struct RemovedHook {
     pub removed: bool,
 }
 
-/// Names a stuck event.
+/// Identifies an event whose delivery to a hook keeps failing.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct EventToSkip {
     pub group: String,
     pub seq: u64,
 }
 
-/// Confirms that a hook gives up an event.
+/// Confirms that an event is skipped, and will not be delivered to the hook.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct SkippedEvent {
     pub hook: u32,
@@ -93,7 +94,7 @@ pub struct SkippedEvent {
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct HookList {
     pub hooks: Vec<HookStatus>,
-    /// The number of nodes that have not answered. More events may wait there.
+    /// The number of nodes that have not answered. These nodes may have further undelivered events.
     pub silent_nodes: usize,
 }
 
@@ -101,15 +102,17 @@ pub struct HookList {
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct HookStatus {
     pub hook: u32,
-    /// The URL, without secrets. Only callers who may add hooks see its path.
+    /// The URL, without secrets. The URL's path is shown only to callers who may add hooks.
     pub url: String,
-    /// The kinds of events that the hook gets. Empty: all that need not be named.
+    /// The kinds of events that the hook gets. Empty: all kinds except `read`, `reaction`, `block`,
+    /// `user` and `unread`.
     pub kinds: Vec<String>,
-    /// How long a message is unread before the event `unread`. Null: the hook lacks that kind.
+    /// How long a message must stay unread before the hook gets the event `unread`. Null: the hook
+    /// does not subscribe to that event.
     #[schema(required)]
     pub unread_after_seconds: Option<u32>,
-    /// Groups of up to this many members have `recipients`, and the events `read`, `reaction` and
-    /// `unread`.
+    /// The member limit of a small group. Only small groups send the events `read`, `reaction` and
+    /// `unread`, and include `recipients` in their events.
     #[serde(default)]
     pub small_group: u32,
     /// The hook's creator: the id of a person, or `key:NAME`.
@@ -126,17 +129,18 @@ pub struct HookStatus {
     #[schema(required)]
     pub error: Option<String>,
     pub stuck_groups: u64,
-    /// The stuck events that have failed most often. Only owners see those of direct chats.
+    /// The undelivered events with the most failed attempts. Events from direct chats are shown
+    /// only to owners.
     pub stuck: Vec<StuckDelivery>,
 }
 
-/// An event that holds back the later ones of its group.
+/// An event whose delivery to a hook keeps failing, which blocks the later events of its group.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct StuckDelivery {
     pub group: String,
     pub seq: u64,
     pub attempts: u32,
-    /// The number of the group's entries that wait, including this one.
+    /// The number of the group's log entries that await delivery, including the stuck one.
     pub waiting: u64,
     pub error: String,
 }
@@ -157,12 +161,12 @@ pub struct Connections {
     /// The number of people for whom the nodes will retry a notification.
     pub push_waiting: u64,
     pub bots: Vec<BotConnection>,
-    /// The API keys that have scopes.
+    /// The API keys for the HTTP API, which have scopes instead of a role.
     pub keys: Vec<KeyConnection>,
     pub unreached: Unreached,
 }
 
-/// The moderation check, with its last requests.
+/// The moderation check, with the results of its latest requests.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct CheckConnection {
     #[serde(flatten)]
@@ -176,7 +180,7 @@ pub struct CheckConnection {
     pub requests: RecentRequests,
 }
 
-/// A sign-in provider, with its last requests.
+/// A sign-in provider, with the results of its latest requests.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct ProviderConnection {
     pub name: String,
@@ -187,11 +191,11 @@ pub struct ProviderConnection {
     pub requests: RecentRequests,
 }
 
-/// The groups that a provider has sent with the last sign-in.
+/// The groups that a provider listed for the person who signed in most recently.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct LastSignInGroups {
     pub at_ms: u64,
-    /// Null: the provider sent no list.
+    /// The person's groups at the provider. Null: the provider sent no list.
     #[schema(required)]
     pub groups: Option<Vec<String>>,
     pub allowed: bool,
@@ -200,7 +204,7 @@ pub struct LastSignInGroups {
     pub turned_away: u32,
 }
 
-/// A hook, with its last requests.
+/// A hook, with the results of its latest requests.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct HookConnection {
     #[serde(flatten)]
@@ -209,7 +213,7 @@ pub struct HookConnection {
     pub requests: RecentRequests,
 }
 
-/// A push service, with its last requests.
+/// A push service, with the results of its latest requests.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct PushConnection {
     // A string, not the enum, so that commands can read the response of a node that knows more
@@ -237,7 +241,7 @@ pub enum PushService {
     Vivo,
 }
 
-/// A bot, with its last requests.
+/// A bot, with the results of its latest requests.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct BotConnection {
     pub name: String,
@@ -250,7 +254,7 @@ pub struct BotConnection {
     pub requests: RecentRequests,
 }
 
-/// A key of the HTTP API, with its last requests.
+/// A key of the HTTP API, with the results of its latest requests.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct KeyConnection {
     pub name: String,

@@ -8,7 +8,7 @@ use crate::entry_line::EntryLine;
 /// Chooses a page of the groups of a node.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct GroupPageQuery {
-    /// Lists the groups after this one: a group's id, or `next` of the previous page.
+    /// Where the page begins: the id of the preceding group, or `next` from the previous answer.
     #[serde(default)]
     pub after: String,
     /// The maximum number of groups. 0: the default page size.
@@ -43,14 +43,14 @@ pub enum GroupOrCopy {
     Copy(GroupCopy),
 }
 
-/// A group, with the head of its log.
+/// A group, with the seq and the hash of its newest log entry.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct GroupSummary {
     pub group: String,
     pub name: String,
-    /// Its home region.
+    /// The group's home region.
     pub home: String,
-    /// The region in which it was created.
+    /// The region in which the group was created.
     pub born: String,
     pub shard: u32,
     pub members: u32,
@@ -76,7 +76,8 @@ pub struct GroupCopy {
     pub head: GroupHead,
 }
 
-/// The head of a group's replica: its newest entry, and a digest of its rows. Hashes are in hex.
+/// A summary of a group's replica: its newest log entry, and a digest of its other state (`rows`),
+/// such as memberships. Hashes are in hex.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct GroupHead {
     pub seq: u64,
@@ -92,19 +93,20 @@ pub struct GroupHead {
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct GroupCreation {
     pub name: String,
-    /// The group's home region. Empty: the owner's if it has a jurisdiction, otherwise the node's.
+    /// The group's home region. Empty: the owner's home region if that region is in a jurisdiction,
+    /// otherwise this node's region.
     #[serde(default)]
     pub region: String,
-    /// The owner's id or name. Empty: the operator.
+    /// The owner's id or name. Empty: the built-in user `operator`.
     #[serde(default)]
     pub owner: String,
-    /// The nick of the owner.
+    /// The owner's display name in the group.
     #[serde(default)]
     pub nick: String,
-    /// Whether every user may join and read it. By default false.
+    /// Whether every user may join and read the group. By default false.
     #[serde(default)]
     pub open: bool,
-    /// The maximum number of members. 0: the default.
+    /// The maximum number of members. 0: the default of 500.
     #[serde(default, skip_serializing_if = "is_zero")]
     pub member_cap: u32,
 }
@@ -166,7 +168,7 @@ pub struct BegunMove {
     pub epoch: u64,
 }
 
-/// The home of a group.
+/// The home region of a group.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct GroupHome {
     pub group: String,
@@ -200,7 +202,7 @@ pub struct ExportReason {
 /// What to add to the export of a person.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct PersonExportQuery {
-    /// Also exports what others wrote and the person can read.
+    /// Also exports other people's messages that the person can read.
     #[serde(default)]
     pub conversations: bool,
     /// Has no effect: the export always finds all groups of the person.

@@ -7,7 +7,7 @@ use utoipa::ToSchema;
 
 use super::rights::Role;
 
-/// The keys.
+/// All API keys.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct KeyList {
     pub keys: Vec<KeyDetails>,
@@ -20,12 +20,12 @@ pub struct KeyDetails {
     pub scopes: Vec<String>,
     #[schema(required)]
     pub role: Option<Role>,
-    /// The id of the person whose laptop has the key.
+    /// For a key from `folkmoot login`: the id of the person who logged in.
     #[schema(required)]
     pub user: Option<String>,
-    /// The only groups that the scopes cover. Empty: all.
+    /// The groups to which the key's scopes are limited. Empty: all groups.
     pub groups: Vec<String>,
-    /// The key's creator: the id of a person, or `key:NAME`. Null: it was created on a node's
+    /// The key's creator: the id of a person, or `key:NAME`. Null: the key was created on a node's
     /// machine, or the creator is unknown.
     #[schema(required)]
     pub made_by: Option<String>,
@@ -51,7 +51,7 @@ pub struct NewKey {
     pub scopes: Vec<String>,
     #[schema(value_type = Option<Role>)]
     pub role: Option<String>,
-    /// The only groups that the scopes cover. Default: all.
+    /// The groups to which the key's scopes are limited. Default: all groups.
     #[serde(default)]
     pub groups: Vec<String>,
     /// How long the key lasts. Default: until somebody revokes it.
@@ -67,7 +67,7 @@ pub struct CreatedKey {
     pub key: String,
 }
 
-/// Names a key.
+/// Identifies an API key.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct KeyName {
     pub name: String,

@@ -13,14 +13,14 @@ pub struct NodeList {
     pub nodes: Vec<ListedNode>,
 }
 
-/// A node. Its load is null until it has published one.
+/// A node. The load fields, such as `cpu_percent`, are null until the node has reported its load.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct ListedNode {
     #[serde(flatten)]
     pub named: NodeName,
     pub site: String,
     pub address: String,
-    /// The address for gossip.
+    /// The address for the gossip protocol, with which nodes detect failures.
     pub gossip: String,
     /// The address of the admin API.
     pub admin: String,
@@ -28,16 +28,17 @@ pub struct ListedNode {
     pub draining: bool,
     /// Whether the node can vote in shards. If not, it only serves clients.
     pub votes: bool,
-    /// Whether the cluster removes the node once it is gone.
+    /// Whether the cluster automatically removes the node after it has stopped.
     pub temporary: bool,
     /// Whether the node has the key of the CA.
     pub has_ca: bool,
-    /// The number of the node's replicas, including that of the meta shard.
+    /// The number of shard replicas on the node. This includes the meta shard, which stores the
+    /// cluster's settings.
     pub replicas: usize,
     #[schema(required, nullable = false)]
     pub replicas_without_majority: Option<usize>,
-    /// The number of uploaded files that other nodes still have to copy. Only for a draining node
-    /// that answers.
+    /// The number of uploaded files that other nodes still have to copy. Set only if the node is
+    /// draining and reachable.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub files_to_hand_over: Option<usize>,
     /// A number that increases with each start of the node; 0: unknown.
@@ -55,7 +56,7 @@ pub struct ListedNode {
     pub version: String,
 }
 
-/// What gossip says about a node.
+/// The state of a node according to the gossip protocol, with which nodes detect failures.
 #[derive(Debug, Clone, Copy, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum GossipState {
@@ -111,7 +112,7 @@ pub struct CaState {
     /// The current step. Null: no rotation is under way.
     #[schema(required)]
     pub step: Option<CaChangeStep>,
-    /// The nodes that have not taken the current step yet.
+    /// The nodes that have not completed the current step yet.
     pub waits_for: Vec<u32>,
 }
 
@@ -151,15 +152,17 @@ pub struct ListedRegion {
     pub nodes_alive: usize,
     pub shards: u32,
     pub survival_goal: Goal,
-    /// The number of voters of each shard; 0: it depends on the number of nodes.
+    /// The number of voters of each shard; 0: the cluster chooses it from the number of nodes.
     pub voters: u32,
     pub survives: Survives,
     /// Whether the region's shards have been created.
     pub made: bool,
-    /// Only nodes of this jurisdiction store the region's data. Null: every node may.
+    /// The region's jurisdiction, whose nodes alone store the region's data. Null: any node may
+    /// store the data.
     #[schema(required)]
     pub jurisdiction: Option<String>,
-    /// The nodes that have yet to confirm that the region has settled. It is settling while there are any.
+    /// The nodes that have not yet confirmed their cleanup after the region entered its
+    /// jurisdiction. Until the list is empty, copies may remain outside the jurisdiction.
     #[serde(default)]
     #[schema(required)]
     pub unsettled_nodes: Vec<u32>,
@@ -176,7 +179,8 @@ pub enum RegionState {
     BeingRemoved,
 }
 
-/// The loss that the shards of a region should survive.
+/// The failure that a region's shards should survive: the loss of one node, or of the region. With
+/// `topology`, the cluster chooses according to its nodes and regions.
 #[derive(Debug, Clone, Copy, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum Goal {
@@ -195,7 +199,7 @@ impl From<SurvivalGoal> for Goal {
     }
 }
 
-/// The largest loss after which shards still work.
+/// The largest failure that the shards survive: none, the loss of a node, or the loss of a region.
 #[derive(Debug, Clone, Copy, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum Survives {
@@ -229,11 +233,12 @@ pub struct GoalRequest {
     pub keep_survival: bool,
 }
 
-/// The region with its new goal; null if the answering node does not know the region yet.
+/// The region with its new survival goal. Null if the answering node has not yet learned that the
+/// region exists.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct GoalAnswer(pub Option<RegionWithGoal>);
 
-/// A region, and what its shards survive once their voters have moved.
+/// A region, and the failure that its shards will survive once their voters match the new goal.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct RegionWithGoal {
     #[serde(flatten)]
@@ -241,14 +246,14 @@ pub struct RegionWithGoal {
     pub will_survive: Survives,
 }
 
-/// Puts regions into a jurisdiction. Without `yes` or `accept_fewer_voters`, the request is refused,
-/// and the error describes what it would do.
+/// Puts regions into a jurisdiction. Without `yes` or `accept_fewer_voters`, the request is
+/// refused, and the error describes what the change would do.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema, clap::Args)]
 #[serde(deny_unknown_fields)]
 #[group(skip)]
 pub struct JurisdictionRequest {
-    /// The regions. Name all that are to share the jurisdiction, so that they count for each
-    /// other's voters.
+    /// The regions. List all regions of the jurisdiction in one request, so that each region's
+    /// shards can have voters in the other regions.
     #[arg(required = true, value_name = "REGION")]
     #[arg(help = "Names of the regions; name all that are to share the jurisdiction")]
     pub regions: Vec<String>,
@@ -273,9 +278,10 @@ pub struct JurisdictionRequest {
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct Jurisdiction {
     pub jurisdiction: String,
-    /// All its regions, including earlier ones.
+    /// All regions in the jurisdiction, including those that were added earlier.
     pub regions: Vec<String>,
-    /// The nodes that have yet to confirm that it has settled.
+    /// The nodes that have not yet confirmed their cleanup of data that must stay in the
+    /// jurisdiction.
     pub unsettled_nodes: Vec<u32>,
 }
 
@@ -284,8 +290,8 @@ pub struct Jurisdiction {
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema, clap::Args)]
 #[group(skip)]
 pub struct RegionRemovalRequest {
-    /// The region that takes the shards. Default: the one named in an earlier request, or else that
-    /// of the answering node.
+    /// The region that takes the shards. Default: the region given in an earlier removal request,
+    /// or else the answering node's region.
     #[arg(long, value_name = "REGION")]
     #[arg(help = "Region that takes the shards [default: that of the node that you ask]")]
     pub to: Option<String>,
@@ -317,7 +323,7 @@ pub struct RegionRemoval {
     pub ca_warnings: Vec<String>,
 }
 
-/// Confirms that the users whose home was lost with a region have access again.
+/// Confirms that access is restored for the users whose shards were lost when a region was removed.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct RegionAdmission {
     /// The name of the region.
@@ -330,7 +336,7 @@ pub struct ShardList {
     pub shards: Vec<ListedShard>,
 }
 
-/// A shard as the answering node sees it. Numbers that the node does not know are 0.
+/// A shard as the answering node sees it. A number is 0 if this node does not have the value.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct ListedShard {
     pub shard: u32,
@@ -354,12 +360,12 @@ pub struct ListedShard {
     pub applied: u64,
     #[schema(required, nullable = false)]
     pub apply_version: Option<u32>,
-    /// How far the slowest voter is behind.
+    /// The number of Raft log entries by which the slowest voter lags.
     pub behind: u64,
-    /// The version of the shard up to which this node has everything.
+    /// The shard version up to which this node has received all changes.
     pub watermark: u64,
     pub followers: u32,
-    /// The node through which this one follows the shard.
+    /// The node from which this node receives the shard's data as a non-voting follower.
     pub upstream: u32,
 }
 
@@ -374,30 +380,31 @@ pub enum ListedShardState {
     NoLeader,
 }
 
-/// A shard on all nodes.
+/// The replicas of a shard on all nodes.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct ShardHolders {
     pub shard: u32,
     pub nodes: Vec<ShardHolder>,
 }
 
-/// A shard on one node. The numbers are null if the node does not answer.
+/// One node's replica of a shard. The numbers are null if the node does not answer.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct ShardHolder {
     #[serde(flatten)]
     pub named: NodeName,
     pub part: HolderPart,
-    /// The node through which it follows the shard; 0: none.
+    /// The node from which this node receives the shard's data as a non-voting follower; 0: none.
     #[schema(required)]
     pub upstream: Option<u32>,
     #[schema(required)]
     pub version: Option<u64>,
-    /// How many versions the node is behind. Also null if the shard has no leader.
+    /// The number of shard versions by which the node lags behind the most current replica. Null if
+    /// the node does not answer, or the shard has no leader.
     #[schema(required)]
     pub behind: Option<u64>,
 }
 
-/// What a node does in a shard.
+/// A node's role in a shard. `follows`: the node stores a replica, but does not vote.
 #[derive(Debug, Clone, Copy, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum HolderPart {
@@ -413,7 +420,7 @@ pub enum HolderPart {
 /// Splits a shard.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct SplitRequest {
-    /// The first slot of the new shard; by default the middle.
+    /// The first slot of the new shard. Default: the middle of the old shard's range.
     pub at: Option<u16>,
 }
 
@@ -452,7 +459,8 @@ pub struct NodeIndex {
     pub bytes: Option<u64>,
 }
 
-/// What an index is doing. `building`: it lacks older messages. `paused`: the disk is nearly full.
+/// What an index is doing. `building`: older messages are not indexed yet. `paused`: the disk is
+/// nearly full.
 #[derive(Debug, Clone, Copy, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum NodeIndexState {

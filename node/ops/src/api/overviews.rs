@@ -8,13 +8,13 @@ use super::common::{GroupName, NodeName, Unreached};
 use super::nodes::{Goal, Survives};
 use super::status::{Problem, Severity};
 
-/// What needs an operator, and the statistics of the last day.
+/// The problems that need an operator's attention, and the statistics of the last day.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct ClusterNow {
     /// The node that answers.
     pub node: NodeName,
     pub problems: Vec<Problem>,
-    /// What still has to be set up.
+    /// The setup steps that are still to be done.
     pub lacks: Vec<Problem>,
     pub figures: DayFigures,
     pub unreached: Unreached,
@@ -24,19 +24,19 @@ pub struct ClusterNow {
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct DayFigures {
     pub step_ms: u64,
-    /// A time within the last step of each series.
+    /// A time within the newest interval of each series `day`. Each interval lasts `step_ms`.
     pub end_ms: u64,
     pub online: Figure,
     pub messages_per_minute: Figure,
     pub delivery_ms: Figure,
 }
 
-/// A measured value. Null: not known.
+/// A measurement, with its current value and its history. Unknown values are null.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct Figure {
     #[schema(required, value_type = Option<f64>)]
     pub now: Option<Number>,
-    /// One value for each step of the last day, the oldest first.
+    /// A series over the last day, with one value per interval of `step_ms`, the oldest first.
     pub day: Vec<Option<f64>>,
 }
 
@@ -100,12 +100,12 @@ pub struct MapNode {
     pub disk_free_bytes: Option<u64>,
     #[schema(required)]
     pub disk_bytes: Option<u64>,
-    /// The shards that it leads.
+    /// The shards whose Raft leader is this node.
     pub leads: Vec<u32>,
     pub shards: Vec<u32>,
 }
 
-/// The state of a node on the map. A drain is shown even if the node does not answer.
+/// The state of a node on the map. `draining` and `drained` take precedence over `unreachable`.
 #[derive(Debug, Clone, Copy, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum MapNodeState {
@@ -170,7 +170,8 @@ pub struct BusyGroup {
 pub struct ClusterStorage {
     pub nodes: Vec<NodeStorage>,
     pub step_ms: u64,
-    /// A time within the last step of `free_day`.
+    /// A time within the newest interval of each node's series `free_day`. Each interval lasts
+    /// `step_ms`.
     pub end_ms: u64,
     pub largest_groups: Vec<SizedGroup>,
     pub unreached: Unreached,
@@ -189,10 +190,12 @@ pub struct NodeStorage {
     pub store_bytes: u64,
     #[schema(required)]
     pub growth_bytes_per_day: Option<i64>,
-    /// When only the reserve will be left. Null: not within ten years.
+    /// The estimated time at which the free space will have shrunk to `reserve_bytes`. Null: not
+    /// within ten years.
     #[schema(required)]
     pub full_ms: Option<u64>,
-    /// The free bytes at each step of the last day, the oldest first.
+    /// The free bytes over the last day, with one value per interval of `step_ms`, the oldest
+    /// first.
     pub free_day: Vec<Option<u64>>,
 }
 

@@ -16,7 +16,7 @@ pub struct NameSearch {
     /// A part of a name.
     #[serde(default)]
     pub search: String,
-    /// `next` of the previous answer.
+    /// To get the next page, pass the value of `next` from the previous answer.
     #[serde(default)]
     pub page: String,
 }
@@ -24,7 +24,7 @@ pub struct NameSearch {
 /// Chooses a page of the groups of a person.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct MembershipQuery {
-    /// `next` of the previous answer.
+    /// To get the next page, pass the value of `next` from the previous answer.
     #[serde(default)]
     pub page: String,
 }
@@ -38,7 +38,7 @@ pub struct PersonList {
     pub unreached: Unreached,
 }
 
-/// Names a person.
+/// Identifies a person.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct PersonName {
     pub id: String,
@@ -62,10 +62,10 @@ pub struct Person {
     pub role: Option<Role>,
     pub disabled: bool,
     pub erased: bool,
-    /// Null in a cluster without kinds of users.
+    /// The person's kind. Null if the cluster does not use kinds of users.
     #[schema(required)]
     pub kind: Option<String>,
-    /// When their access ends.
+    /// When the person's access expires.
     #[schema(required)]
     pub until_ms: Option<u64>,
     pub region: String,
@@ -120,7 +120,7 @@ pub struct SignedInDevice {
     pub provider: Option<String>,
 }
 
-/// A device that has asked for notifications.
+/// A device that is registered for push notifications.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct NotifiedDevice {
     pub device: String,
@@ -151,8 +151,8 @@ pub struct LeftBehind {
     /// Whether the backup pauses.
     #[schema(required, nullable = false)]
     pub backup: Option<bool>,
-    /// Whether the incoming webhooks that applications created before the cluster reached apply
-    /// version 18 pause.
+    /// Whether disabling the person pauses old incoming webhooks: those that applications created
+    /// before the cluster reached apply version 18.
     #[schema(required, nullable = false)]
     pub old_webhooks: Option<bool>,
     /// The providers and shared configuration keys that are paused. Missing if there are none.
@@ -168,17 +168,18 @@ pub struct LeftHook {
     pub url: String,
 }
 
-/// Credentials that stay valid because they have no recorded creator. The person may know them if
-/// they had access to the machine of a node.
+/// Credentials that stay valid because they have no recorded creator. The person may know these
+/// secrets if the person had access to a node's machine.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct WithoutMaker {
     pub keys: Vec<String>,
     pub hooks: Vec<u32>,
-    /// The URL of the backup, if its creator is unknown and may be an owner who has left.
+    /// The URL of the backup. Set only if the backup has no recorded creator, and a former owner
+    /// may have set it up.
     #[schema(required)]
     pub backup: Option<String>,
-    /// The roles and settings that stay in force, although the person or another former owner has
-    /// set them, or may have. Missing if there are none.
+    /// The roles and settings that were, or may have been, set by this person or another former
+    /// owner. They stay in force. Missing if there are none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub settings: Vec<String>,
     pub join_tokens: usize,
@@ -190,11 +191,11 @@ pub struct WithoutMaker {
 pub struct NotificationReport {
     pub state: ArrivingNotifications,
     pub text: String,
-    /// The reasons, the strongest first.
+    /// The reasons why notifications do not arrive, the most serious first.
     pub reasons: Vec<NotificationReason>,
 }
 
-/// Which notifications arrive.
+/// Whether a person receives all, some or none of their notifications.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum ArrivingNotifications {
@@ -206,10 +207,11 @@ pub enum ArrivingNotifications {
 /// Why notifications do not arrive.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct NotificationReason {
-    /// Such as `no_device` or `muted`.
+    /// An identifier of the reason, such as `no_device` or `muted`.
     pub kind: String,
     pub blocks: BlockedNotifications,
-    /// The name of the group or of the push service, or a number.
+    /// The name of the group or push service concerned. For `blocks_people`, the number of people
+    /// blocked.
     pub subject: String,
     #[schema(required)]
     pub group: Option<String>,
@@ -217,7 +219,7 @@ pub struct NotificationReason {
     pub advice: String,
 }
 
-/// Which notifications a reason prevents.
+/// Whether a `NotificationReason` blocks all of a person's notifications, or only some.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum BlockedNotifications {
@@ -251,7 +253,7 @@ pub struct MembershipList {
     pub unreached: Unreached,
 }
 
-/// A group of a person. `role` and `notify` are null if the group's home does not answer.
+/// A group of a person. `role` and `notify` are null if the group's home region does not answer.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct Membership {
     #[serde(flatten)]
@@ -291,7 +293,8 @@ pub struct SignedOutPerson {
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct DisabledChange {
     pub disabled: bool,
-    /// The caller adopts the keys, hooks and bots that would pause. Needs the right `manage_access`.
+    /// The caller adopts the keys, hooks and bots that would otherwise be paused. Needs the right
+    /// `manage_access`.
     #[serde(default)]
     pub adopt: bool,
 }
@@ -301,12 +304,12 @@ pub struct DisabledChange {
 pub struct DisabledPerson {
     pub id: String,
     pub disabled: bool,
-    /// The credentials that the person has created. Only after disabling, and if the caller has the
-    /// right `manage_access`.
+    /// The credentials that the person has created. Present only if the request disabled the
+    /// person, and the caller has the right `manage_access`.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(nullable = false)]
     pub leaves_behind: Option<LeftBehind>,
-    /// The credentials that the caller has adopted. Only with `adopt`.
+    /// The credentials that the caller has adopted. Present only if the request set `adopt`.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(nullable = false)]
     pub adopted: Option<CredentialNames>,
@@ -316,7 +319,7 @@ pub struct DisabledPerson {
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct PersonKindChange {
-    /// Empty: the default kind.
+    /// The name of the kind. Empty: the default kind.
     pub kind: String,
     /// How long the person keeps their access from now on. Missing: indefinitely.
     pub seconds: Option<u64>,
@@ -327,7 +330,7 @@ pub struct PersonKindChange {
 pub struct PersonKind {
     pub id: String,
     pub kind: String,
-    /// When their access ends.
+    /// When the person's access expires.
     #[schema(required)]
     pub until_ms: Option<u64>,
 }
@@ -355,8 +358,8 @@ pub struct ChangedPerson {
 /// Which messages to recall.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct NewSweep {
-    /// Recalls the messages of the last so many seconds; null: all. The field is required, so that
-    /// a misspelt name cannot remove everything.
+    /// The maximum age of the messages to recall. Null: all messages. The field is required, so
+    /// that misspelling its name cannot recall all messages by accident.
     #[serde(deserialize_with = "Option::deserialize")]
     #[schema(required)]
     pub seconds: Option<u64>,
@@ -370,7 +373,7 @@ pub struct NewErasure {
     pub all_groups: bool,
 }
 
-/// A person with their last sweep or erasure.
+/// A person, with the progress of their latest sweep or erasure.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct PersonSweep {
     pub id: String,
@@ -386,7 +389,7 @@ pub struct Sweep {
     #[schema(required)]
     pub waits_for: Option<SweepObstacle>,
     pub detail: String,
-    /// The time of the oldest messages that it recalls.
+    /// The sweep recalls the messages that were sent since this time.
     pub since_ms: u64,
     pub begun_ms: u64,
     #[schema(required)]
@@ -405,7 +408,7 @@ pub enum SweepState {
     Done,
 }
 
-/// What a sweep waits for.
+/// What blocks a sweep: a legal hold, red packets (gifts of money), or a region.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum SweepObstacle {
@@ -423,7 +426,8 @@ pub struct Erasure {
     pub detail: String,
     pub groups: u64,
     pub groups_done: u64,
-    /// The purge on each node, by node id. Only in the state `purging`.
+    /// Each node's progress in removing the person's data from its files, by node id. Filled only
+    /// in the state `purging`.
     pub nodes: BTreeMap<String, NodePurge>,
     /// Why the erasure is not recorded in the backup.
     #[schema(required)]
@@ -443,7 +447,7 @@ pub enum ErasureState {
     Certified,
 }
 
-/// Whether an erased person is gone from the files of a node.
+/// Whether a node has purged its files, that is, rewritten them without an erased person's data.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct NodePurge {
     /// When the node purged its files. Null: not yet.
@@ -464,14 +468,14 @@ pub struct ErasureCertificate {
     pub swept_ms: u64,
     pub all_groups: bool,
     pub purged_ms: PurgeTimes,
-    /// A restore from the backup repeats the erasure.
+    /// Whether the erasure is recorded in the backup, so that a restore erases the person again.
     pub noted_in_backup: bool,
-    /// What the erasure does not cover.
+    /// Descriptions of the data that the erasure does not delete.
     pub stays: Vec<String>,
 }
 
-/// The time of each node's purge, by node id, or a text if there were too many nodes for the audit
-/// log.
+/// When each node removed the erased data from its files, by node id. If the list is too long for
+/// the audit log, a string replaces it.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 #[serde(untagged)]
 pub enum PurgeTimes {

@@ -7,7 +7,7 @@ use utoipa::ToSchema;
 use super::common::Unreached;
 use super::nodes::{Goal, Survives};
 
-/// A change that has a dry run.
+/// The change to simulate in a dry run. Each table describes one `action`.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 #[serde(tag = "action", rename_all = "lowercase")]
 pub enum PlannedChange {
@@ -41,7 +41,7 @@ pub enum PlannedChange {
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct Preview {
     pub allowed: bool,
-    /// The request that makes the change. Null: the cluster would refuse it.
+    /// The request that makes the change. Null: the cluster would refuse the change.
     #[schema(required)]
     pub confirm: Option<PlanConfirmation>,
     /// Why the cluster would refuse the change.
@@ -54,7 +54,7 @@ pub struct Preview {
     pub unreached: Unreached,
 }
 
-/// The `POST` request that makes the change, provided that its plan is still the same.
+/// The `POST` request that makes the change. It fails if the plan has changed since the dry run.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct PlanConfirmation {
     pub path: String,
@@ -62,7 +62,7 @@ pub struct PlanConfirmation {
     pub body: Value,
 }
 
-/// A shard, or one of its groups, that leaves some nodes and is copied to others.
+/// A planned move of a shard, or of one of its groups, from some nodes to others.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct PlannedMove {
     pub shard: u32,
@@ -85,7 +85,7 @@ pub struct DiskGain {
     pub has_room: Option<bool>,
 }
 
-/// The loss that a region survives, before and after a change.
+/// The largest failure that a region's shards survive, before and after a change.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct SurvivalChange {
     pub region: String,
@@ -93,19 +93,22 @@ pub struct SurvivalChange {
     pub after: Survives,
 }
 
-/// Ties a change to its dry run.
+/// The query parameter that makes a request fail if its effect would differ from the dry run.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct Previewed {
-    /// From `confirm` of the dry run. The request fails if the plan has changed since.
+    /// The value from `confirm` in the answer of `POST /preview`. The request fails if the plan has
+    /// changed since that dry run.
     pub previewed: Option<String>,
 }
 
-/// Ties the removal of a node to its dry run, and says whether data may be lost.
+/// The query parameters for removing a node.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct PreviewedRemoval {
-    /// From `confirm` of the dry run. The request fails if the plan has changed since.
+    /// The value from `confirm` in the answer of `POST /preview`. The request fails if the plan has
+    /// changed since that dry run.
     pub previewed: Option<String>,
-    /// Accepts the loss of the files and sign-outs that only this node has.
+    /// Accepts the loss of the uploaded files and queued sign-out requests that only this node
+    /// stores.
     #[serde(default)]
     pub accept_loss: bool,
 }

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
-/// The providers.
+/// The sign-in providers.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct ProviderList {
     pub providers: Vec<ProviderSettings>,
@@ -23,13 +23,16 @@ pub struct ProviderSettings {
     pub client_id: String,
     pub has_secret: bool,
     pub client_auth: ClientAuth,
-    /// Identifies the provider's set of people. It outlasts a change of the issuer.
+    /// Identifies the set of accounts that belong to the provider. The realm can stay the same when
+    /// the issuer changes.
     pub realm: String,
     pub subject_claim: String,
-    /// The interval at which signed-in people are checked again with the provider. 0: never.
+    /// How often nodes ask the provider whether a signed-in person still has access (a recheck). 0:
+    /// never.
     pub recheck_seconds: u32,
-    /// Set only for a provider from before an upgrade, for which nobody has set `recheck_seconds`.
-    /// It is asked hourly, and sessions without a refresh token last a week.
+    /// Present only if the provider was added with an earlier release, and nobody has set its
+    /// `recheck_seconds`. Its people are then rechecked hourly, and sessions without a refresh
+    /// token last a week.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub recheck_by_default: bool,
     pub sign_out_url: String,
@@ -39,15 +42,16 @@ pub struct ProviderSettings {
     pub roles_claim: String,
     /// The role that each of the provider's groups gives.
     pub roles: BTreeMap<String, String>,
-    /// The groups that may sign in; `*`: everybody. Empty: people who have an account, an invitation
-    /// or a group with a role.
+    /// The provider's groups whose members may sign in; `*`: everybody. If the list is empty, a
+    /// person needs an account, an invitation, or membership in a group that gives a role.
     pub allow: Vec<String>,
     pub redirect_uri: String,
     pub post_logout_redirect_uri: String,
     pub backchannel_logout_uri: String,
 }
 
-/// A former provider, whose realm another one can take.
+/// A provider that is no longer configured. Another provider can take over its `realm`, and with it
+/// the linked accounts.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct FormerProvider {
     pub name: String,
@@ -56,8 +60,8 @@ pub struct FormerProvider {
     pub realm: String,
 }
 
-/// How the client secret is sent. `post` forces `client_secret_post`, whichever methods the
-/// provider lists.
+/// How the client secret is sent. `post` uses the method `client_secret_post`, even if the provider
+/// does not advertise it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum ClientAuth {
@@ -73,7 +77,7 @@ pub enum ProviderPeople {
     Other,
 }
 
-/// The flags of `folkmoot provider set`. Missing fields stay as they are.
+/// The flags of `folkmoot provider set`. Omitted fields keep their values.
 #[derive(Clone, Serialize, Deserialize, ToSchema)]
 pub struct ProviderChange {
     pub name: String,
@@ -92,9 +96,11 @@ pub struct ProviderChange {
     pub recheck_seconds: Option<u32>,
     pub sign_out_url: Option<String>,
     pub people: Option<ProviderPeople>,
-    /// An alternative to `people`: the realm of a current or former provider.
+    /// Takes over the accounts of the current or former provider that has this `realm`. Use it
+    /// instead of `people`.
     pub realm: Option<String>,
-    /// Accepts that the keys, hooks and bots of people who lose a role are paused.
+    /// Confirms the change even if people lose a role through it, and their keys, hooks and bots
+    /// are therefore paused.
     #[serde(default)]
     pub accept_loss: bool,
 }
@@ -102,7 +108,8 @@ pub struct ProviderChange {
 /// How to remove a provider.
 #[derive(Debug, Clone, Default, Serialize, Deserialize, ToSchema)]
 pub struct ProviderRemoval {
-    /// Accepts that the keys, hooks and bots of people who lose a role are paused.
+    /// Confirms the change even if people lose a role through it, and their keys, hooks and bots
+    /// are therefore paused.
     pub accept_loss: Option<bool>,
 }
 
@@ -113,12 +120,13 @@ pub struct RemovedProvider {
     pub removed: bool,
 }
 
-/// Links an account to the identity at a provider that may sign in to it.
+/// Links an identity at a provider (`sub`) to an account (`user`), so that the identity can sign in
+/// to the account.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct ProviderAttachment {
     pub user: String,
     pub sub: String,
-    /// If another account has this `sub`, takes it from that account.
+    /// If this `sub` is linked to another account, unlinks it from that account.
     #[serde(default)]
     pub take: bool,
 }
@@ -128,7 +136,7 @@ pub struct ProviderAttachment {
 pub struct AttachedProvider {
     pub id: String,
     pub sub: String,
-    /// The id of the account that had the `sub`.
+    /// The id of the account to which the `sub` was linked before.
     #[schema(required)]
     pub taken_from: Option<String>,
 }
@@ -154,7 +162,7 @@ pub enum PasswordUsers {
     Owners,
 }
 
-/// The rule for passwords.
+/// The setting for who may sign in with a password.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct PasswordRule {
     #[serde(rename = "for")]

@@ -13,13 +13,14 @@ pub struct PushLanguages {
     pub languages: Vec<String>,
 }
 
-/// The push templates that the devices of one language get.
+/// The push templates that are used for devices with one language.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct PushTemplates {
     pub language: String,
     /// The templates that are set for this language, by the name of their text.
     pub templates: BTreeMap<String, Value>,
-    /// The templates of all other texts: built-in ones, or those of a fallback language.
+    /// The templates for the notification texts that `templates` does not contain. They are built
+    /// in, or come from a fallback language.
     pub inherited: BTreeMap<String, Value>,
 }
 
@@ -27,6 +28,7 @@ pub struct PushTemplates {
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct NewPushTemplates {
-    /// By the name of the text: a string, or an object with a string for each plural form.
+    /// Maps the name of each notification text to its template. A template is a string, or an
+    /// object with a string for each plural form.
     pub templates: BTreeMap<String, Value>,
 }

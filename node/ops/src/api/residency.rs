@@ -5,13 +5,14 @@ use utoipa::ToSchema;
 
 use super::common::NodeName;
 
-/// All copies of a group. Those of a person are the copies of their self group.
+/// All copies of a group's data. For a person, it lists the copies of the private group that stores
+/// the person's own data.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct DataCopies {
     pub group: String,
     /// The name of the home region.
     pub region: String,
-    /// The jurisdiction of that region. Null: the data may rest anywhere.
+    /// The jurisdiction of the home region. Null: the data may be stored anywhere.
     #[schema(required)]
     pub jurisdiction: Option<String>,
     pub copies: Vec<DataCopy>,
@@ -19,7 +20,7 @@ pub struct DataCopies {
     pub silent_nodes: Vec<NodeName>,
 }
 
-/// One kind of data of a group in one place.
+/// A copy of one kind of a group's data, such as its files, in one location.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct DataCopy {
     /// The name of the node or the bucket, or the URL of the backup.
@@ -29,13 +30,14 @@ pub struct DataCopy {
     pub region: Option<String>,
     pub content: CopyContent,
     pub medium: CopyMedium,
-    /// Whether the copy is stored outside the jurisdiction. A copy in memory is not stored.
+    /// Whether the copy is stored outside the jurisdiction. A copy in memory does not count as
+    /// stored.
     pub rests_abroad: bool,
     /// More about the copy, such as the number of files. May be empty.
     pub detail: String,
 }
 
-/// What a copy consists of.
+/// The kind of data in a copy.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum CopyContent {

@@ -4,14 +4,14 @@ use folkmoot_wire::proto::RetentionLimits;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
-/// The limits for the age of messages. 0: no such limit.
+/// The retention limits. A value of 0 turns that limit off.
 #[derive(Debug, Clone, Copy, Serialize, Deserialize, ToSchema)]
 pub struct AgeLimits {
     /// Messages of this age are deleted.
     pub keep_seconds: u64,
     /// No message is deleted before this age.
     pub at_least_seconds: u64,
-    /// A dissolved group is removed after this time.
+    /// A group is deleted this many seconds after it was dissolved.
     pub dissolved_seconds: u64,
 }
 
@@ -36,7 +36,8 @@ impl From<AgeLimits> for RetentionLimits {
     }
 }
 
-/// New limits to propose. A missing limit keeps its proposed value, or else its enforced one.
+/// New limits to propose. An omitted limit keeps its value from the previous proposal or, if there
+/// is none, the enforced value.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct AgeProposal {
@@ -48,7 +49,7 @@ pub struct AgeProposal {
     pub dissolved_seconds: Option<u64>,
 }
 
-/// The limits to enforce, as the caller has read them.
+/// The retention limits to enforce. They must repeat the proposed limits.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ConfirmedLimits {
@@ -79,8 +80,8 @@ pub struct RetentionSettings {
     pub archive_seconds: Option<u64>,
 }
 
-/// The retention settings, and what has expired under the proposed limits or, if there are none,
-/// the enforced ones.
+/// The retention settings, and the amount of expired data. The amount is based on the proposed
+/// limits if there are any, and otherwise on the enforced limits.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct RetentionReport {
     #[serde(flatten)]
@@ -93,7 +94,7 @@ pub struct RetentionReport {
 #[derive(Debug, Clone, Default, Serialize, Deserialize, ToSchema)]
 #[serde(default)]
 pub struct ExpiredData {
-    /// The number of groups without a hold that have expired entries.
+    /// The number of groups that have expired entries and are not under a legal hold.
     #[schema(required)]
     pub groups: u64,
     #[schema(required)]
@@ -106,7 +107,7 @@ pub struct ExpiredData {
     /// The number of groups with expired data that only a hold preserves.
     #[schema(required)]
     pub held_groups: u64,
-    /// The shards that did not answer. The numbers leave them out.
+    /// The shards that did not answer. The counts do not include these shards.
     #[schema(required)]
     pub missing_shards: Vec<u32>,
 }
@@ -128,20 +129,20 @@ pub struct Hold {
     pub since_ms: u64,
 }
 
-/// A hold to add. Without groups and users, it holds all groups.
+/// A hold to add. Without `groups` and `users`, the hold covers all groups.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct NewHold {
     pub name: String,
     #[serde(default)]
     pub groups: Vec<String>,
-    /// Ids or names.
+    /// The ids or names of the people whose groups the hold covers.
     // Left out if empty, because nodes of older versions refuse this field.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub users: Vec<String>,
 }
 
-/// A hold that is active on all shards.
+/// A legal hold that is in effect on all shards.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct AddedHold {
     pub hold: String,

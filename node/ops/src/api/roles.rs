@@ -18,12 +18,12 @@ pub struct RoleList {
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct RoleHolder {
     pub user: String,
-    /// The person's name. Null if they have none, or if their home does not answer.
+    /// The person's name. Null if they have none, or if their home region does not answer.
     #[schema(required)]
     pub name: Option<String>,
     #[schema(value_type = Role)]
     pub role: String,
-    /// The provider whose group gives the role.
+    /// The provider, if the person has the role through one of that provider's groups.
     #[schema(required)]
     pub provider: Option<String>,
     pub since_ms: u64,
@@ -39,8 +39,8 @@ pub struct NewRole {
     pub user: String,
     /// `owner`, `operator`, `moderator`, `auditor` or `none`.
     pub role: String,
-    /// Accepts that the person's keys, hooks and bots are paused if the new role could not create
-    /// them.
+    /// Confirms the change even if it pauses the person's keys, hooks and bots. They pause if the
+    /// new role lacks the right to create them.
     #[serde(default)]
     pub accept_loss: bool,
     /// The caller adopts the keys, hooks and bots that would otherwise be paused.
@@ -59,12 +59,13 @@ pub struct ChangedRole {
     /// The keys of the person's laptops that this change has revoked.
     #[schema(required, nullable = false)]
     pub revoked_keys: Option<Vec<String>>,
-    /// The keys that this change has paused. They remain until an owner adopts or revokes them.
+    /// The keys that this change has paused. They stay paused until an owner adopts or revokes
+    /// them.
     pub remaining_keys: Vec<String>,
-    /// Everything that this change has paused.
+    /// All credentials that this change has paused.
     #[schema(required, nullable = false)]
     pub paused: Option<CredentialNames>,
-    /// The credentials that the caller has adopted. Only with `adopt`.
+    /// The credentials that the caller has adopted. Present only if the request set `adopt`.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(nullable = false)]
     pub adopted: Option<CredentialNames>,
@@ -75,8 +76,8 @@ pub struct ChangedRole {
     pub returns: Option<ReturningRole>,
 }
 
-/// A higher role that the person regains at their next sign-in or recheck, through a group at a
-/// provider.
+/// A higher role that the person will regain, because one of their groups at a provider gives that
+/// role. This happens at their next sign-in, or when a node next asks the provider.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct ReturningRole {
     pub role: Role,
@@ -90,15 +91,15 @@ pub struct PasskeyRule {
     pub required: bool,
 }
 
-/// The new rule for passkeys.
+/// Whether the console requires a passkey after the change.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct ChangedPasskeyRule {
     pub required: bool,
-    /// The ids of those who have a role, but no passkey for the console.
+    /// The ids of the people who have a role, but no passkey for the console.
     pub without_passkey: Vec<String>,
 }
 
-/// A link with which a person allows their first passkey for the console.
+/// A link with which a person authorises their first passkey for the console.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct PasskeyLink {
     /// The id of the person.

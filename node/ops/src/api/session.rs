@@ -18,7 +18,7 @@ pub struct SignInMethods {
     pub user: Option<String>,
 }
 
-/// The proof for a sign-in: one of `password`, `passkey`, `provider` and `key`.
+/// The credentials for a sign-in: one of `password`, `passkey`, `provider` and `key`.
 #[derive(Clone, Serialize, Deserialize, ToSchema)]
 pub struct SignInProof {
     /// The sign-in name for `password`. Default: the person who is signed in to the app.
@@ -27,21 +27,22 @@ pub struct SignInProof {
     pub password: Option<String>,
     /// A WebAuthn credential.
     pub passkey: Option<Value>,
-    /// With `passkey`: the link that allows this passkey for the console.
+    /// With `passkey`: the link that authorises this passkey for the console.
     pub link: Option<String>,
     pub provider: Option<ProviderArrival>,
-    /// The secret in the link of a development cluster.
+    /// The secret from the link that `folkmoot console` makes for a development cluster.
     pub key: Option<String>,
 }
 
-/// The data that the browser has when a person returns from a provider.
+/// The data that the browser sends to complete a sign-in, after the provider has redirected it
+/// back.
 #[derive(Clone, Serialize, Deserialize, ToSchema)]
 pub struct ProviderArrival {
-    /// The value that the browser stored when the person left for the provider.
+    /// The value that the browser stored before it was redirected to the provider.
     pub pending: String,
     /// The value of `provider_answer` in the page's URL.
     pub answer: String,
-    /// The link into a group, if the page's URL has one.
+    /// The invitation link for a group, if the page's URL contains one.
     pub link: Option<String>,
 }
 
@@ -58,7 +59,8 @@ pub struct Session {
     pub way: AccessWay,
     pub role: Role,
     pub rights: Vec<Right>,
-    /// False while the person's home does not answer. They then have fewer rights.
+    /// False while the caller's home region does not answer. During that time, the caller has fewer
+    /// rights.
     pub checked: bool,
     /// When the session expires. 0: never.
     pub expires_ms: u64,
@@ -67,15 +69,15 @@ pub struct Session {
     pub region: String,
 }
 
-/// Selects the console session that ends.
+/// A condition for ending the console session.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct SignOutQuery {
-    /// The id of a person who has signed in to the app. The console session ends only if it belongs
-    /// to someone else.
+    /// The id of the person who has signed in to the chat app. The console session is ended only if
+    /// it belongs to a different person.
     pub unless: Option<String>,
 }
 
-/// Has no fields.
+/// The empty answer to a sign-out.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct SignedOut {}
 
@@ -86,7 +88,7 @@ pub struct FurtherPasskey {
     pub passkey: Map<String, Value>,
 }
 
-/// A passkey that is allowed for the console.
+/// A passkey that is authorised for signing in to the console.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct AllowedPasskey {
     pub label: String,
@@ -98,21 +100,22 @@ pub struct ConsoleLink {
     pub link: String,
 }
 
-/// A laptop that asks for a key.
+/// A laptop's request for an API key, sent by `folkmoot login`.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct NewLogin {
-    /// The hash of the secret that the laptop has made, in hex.
+    /// The hash, in hex, of a secret that the laptop has generated. Once confirmed, the secret is
+    /// the laptop's API key.
     pub hash: String,
     #[serde(default)]
     pub device: String,
 }
 
-/// The code that a person confirms for a laptop.
+/// The code that a person confirms in the console to give a laptop an API key.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct LoginCode {
     pub code: String,
     pub confirmed: bool,
-    /// The origin of the console, if the node knows it.
+    /// The origin (scheme, host and port) of the console's URL. Null if it is unknown.
     #[schema(required)]
     pub console: Option<String>,
 }
@@ -128,7 +131,7 @@ pub struct LoginRequest {
     pub expires_ms: u64,
 }
 
-/// The key that a laptop has received.
+/// The API key that a laptop has received through `folkmoot login`.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct LaptopKey {
     pub name: String,

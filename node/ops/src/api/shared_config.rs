@@ -10,7 +10,7 @@ use utoipa::ToSchema;
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct SharedConfig {
     pub keys: Vec<SharedConfigKey>,
-    /// The nodes that have not answered, and may have other values.
+    /// The nodes that did not answer. They may be using other values.
     pub unanswered: Vec<u32>,
     /// A warning about the change. Only in the response to a change.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -18,7 +18,7 @@ pub struct SharedConfig {
     pub warning: Option<String>,
 }
 
-/// A shared key, and the nodes on which its value is not in effect.
+/// A key of the shared configuration, and the nodes on which its value is not in effect.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct SharedConfigKey {
     pub key: String,
@@ -37,12 +37,13 @@ pub struct SharedConfigChange {
     /// Changes `issuer` even if the cluster has users.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub accept_loss: bool,
-    /// A text or a number for each key, or null to remove it.
+    /// Maps each configuration key to a string or a number, or to null to remove the key.
     pub values: BTreeMap<String, Value>,
     /// Stores `s3_*` keys even if their bucket does not work.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub no_trial: bool,
-    /// States in which jurisdiction a new bucket lies. Required if the cluster has one.
+    /// The jurisdiction in which a new bucket is located. Required if the cluster has a
+    /// jurisdiction.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub jurisdiction: Option<String>,
 }

@@ -28,13 +28,13 @@ impl From<Severity> for &'static str {
     }
 }
 
-/// Something that needs an operator.
+/// A problem that needs an operator's attention.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct Problem {
     /// A stable name, for alerts and translations.
     pub kind: String,
     pub severity: Severity,
-    /// The name of the node, the region or the other system.
+    /// The name of the node, region or external system that has the problem.
     pub subject: String,
     #[schema(required)]
     pub node: Option<u32>,
@@ -55,7 +55,7 @@ pub struct Problem {
 pub struct ProblemAction {
     pub label: String,
     pub page: ConsolePage,
-    /// The id of the node or the region that the page shows; otherwise empty.
+    /// The id of the node or region that the page shows. Empty for other pages.
     pub id: String,
 }
 
@@ -74,12 +74,12 @@ pub enum ConsolePage {
 /// Chooses whether the status includes the findings of other nodes.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct StatusQuery {
-    /// Also asks the other nodes, which may take two seconds.
+    /// Also collects the findings of the other nodes, which can take two seconds.
     #[serde(default)]
     pub all_nodes: bool,
 }
 
-/// The state of a node, and what it knows of the cluster.
+/// The state of a node, and its view of the cluster.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct NodeStatus {
     /// Whether `problems` is empty.
@@ -88,9 +88,9 @@ pub struct NodeStatus {
     pub ready: bool,
     /// Why the node is not healthy.
     pub problems: Vec<String>,
-    /// What needs attention, but does not make the node unhealthy.
+    /// Problems that need attention, but do not make the node unhealthy.
     pub warnings: Vec<String>,
-    /// What still has to be set up.
+    /// The setup steps that are still to be done.
     pub advice: Vec<String>,
     /// The id of the cluster.
     pub cluster: String,
@@ -112,21 +112,22 @@ pub struct NodeStatus {
     pub shards_voted: usize,
     pub shards_led: usize,
     pub sessions: SessionCounts,
-    /// How far the clock is ahead of the other nodes; null if too few answer.
+    /// How far this node's clock is ahead of the other nodes' clocks. Null if too few nodes answer.
     #[schema(required)]
     pub clock_off_ms: Option<i64>,
     pub leader_changes: u64,
-    /// The number of messages that wait for an unreachable home.
+    /// The number of accepted messages that are not committed yet, because their group's home
+    /// region is unreachable.
     pub tentative: usize,
     /// The nodes that this node reaches only through a third region, in words.
     pub reached_through: Vec<String>,
     /// Why this node does not vote yet.
     pub waits_to_vote: Vec<String>,
-    /// Rises with each change of the nodes, shards or settings.
+    /// A counter that increases with each change to the cluster's nodes, shards or settings.
     pub meta_version: u64,
     #[schema(required)]
     pub meta_voters: Option<Vec<u32>>,
-    /// The losses that the cluster would not survive, in words.
+    /// Descriptions of the failures that the cluster would not survive.
     pub not_survived: Vec<String>,
 }
 
@@ -137,7 +138,7 @@ pub struct SessionCounts {
     pub websocket: u64,
 }
 
-/// The findings of the cluster, and the checks of a node.
+/// The cluster's findings, and the results of this node's self-checks.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct DoctorReport {
     pub checks: Vec<DoctorCheck>,
@@ -162,7 +163,7 @@ pub struct DoctorCheck {
     pub name: String,
     pub state: DoctorVerdict,
     pub finding: String,
-    /// What users or operators will notice.
+    /// The effect of the finding on users or operators.
     #[schema(required)]
     pub consequence: Option<String>,
     /// The command to run or the setting to change next.
@@ -245,7 +246,7 @@ pub struct NewJoinToken {
     pub expires_in_seconds: u64,
     /// The command that starts the new node.
     pub command: String,
-    /// Why no node can join now.
+    /// The reason why no node can join at the moment, if there is one.
     #[schema(required)]
     pub warning: Option<String>,
 }

@@ -15,14 +15,14 @@ pub struct FoundGroups {
     pub unreached: Unreached,
 }
 
-/// A group without its messages.
+/// The details of a group, excluding its messages.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct GroupDetails {
     #[serde(flatten)]
     pub group: GroupName,
     #[schema(required)]
     pub owner: Option<PersonName>,
-    /// The region in which it was created.
+    /// The region in which the group was created.
     pub born: String,
     #[schema(required)]
     pub shard: Option<u32>,
@@ -34,7 +34,7 @@ pub struct GroupDetails {
     pub unreached: Unreached,
 }
 
-/// How much a group is used. The fields are null if its home does not answer.
+/// How much a group is used. The fields are null if the group's home region does not answer.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct GroupTraffic {
     #[schema(required)]
@@ -83,7 +83,8 @@ pub struct GroupMember {
     pub id: String,
     pub name: String,
     pub role: GroupRole,
-    /// Whether the member is disabled, or their access has ended. Null: their home does not answer.
+    /// Whether the member is disabled, or their access has ended. Null: the member's home region
+    /// does not answer.
     #[schema(required)]
     pub disabled: Option<bool>,
 }
@@ -132,8 +133,8 @@ pub struct TeamDetails {
 pub struct GroupOfTeam {
     #[serde(flatten)]
     pub group: GroupName,
-    /// Only members of this provider group join. A user who leaves the provider group is removed
-    /// from the chat group.
+    /// The name of a group at the sign-in provider. Only its members join the chat group. A user
+    /// who leaves the provider's group is removed from the chat group.
     #[schema(required)]
     pub provider_group: Option<String>,
 }
@@ -146,12 +147,12 @@ pub struct TeamPreview {
     pub more: bool,
 }
 
-/// A change of the team. Missing fields stay as they are.
+/// A change of the team. Omitted fields keep their values.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct TeamChange {
     pub name: Option<String>,
-    /// The features to turn off for everybody: `packets`, `nearby`.
+    /// The features to turn off for everybody: any of `packets` and `nearby`.
     pub off: Option<Vec<String>>,
 }
 
@@ -160,11 +161,12 @@ pub struct TeamChange {
 #[serde(deny_unknown_fields)]
 pub struct NewTeamGroup {
     pub group: String,
-    /// Only members of this provider group join. A user who leaves the provider group is removed
-    /// from the chat group.
+    /// The name of a group at the sign-in provider. Only its members join the chat group. A user
+    /// who leaves the provider's group is removed from the chat group.
     #[serde(default)]
     pub provider_group: String,
-    /// Adds a closed group even if its log cannot show all former members, who could then return.
+    /// Adds a closed group even if its log does not identify all former members. People who were
+    /// removed from the group could then rejoin automatically.
     #[serde(default)]
     pub confirmed: bool,
 }
@@ -181,17 +183,18 @@ pub struct KindList {
 pub struct KindOfUsers {
     pub kind: String,
     pub default: bool,
-    /// The kinds that its users can find and write to; `*`: all.
+    /// Users of this kind can find and write to users of the listed kinds. `*` means all kinds.
     pub reach: Vec<String>,
     pub may: Vec<String>,
 }
 
-/// A change of a kind. Missing fields stay as they are, and are empty for a new kind.
+/// A change to a kind of users. An omitted field keeps its value, or is empty if the kind is new.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct KindChange {
-    /// The kinds that its users can find and write to; `*`: all.
+    /// Users of this kind can find and write to users of the listed kinds. `*` means all kinds.
     pub reach: Option<Vec<String>>,
-    /// What its users may do: any of `create`, `join`, `invite`, `rename` and `directory`.
+    /// The rights of this kind's users: any of `create`, `join`, `invite`, `rename` and
+    /// `directory`.
     pub may: Option<Vec<String>>,
 }

@@ -5,7 +5,7 @@ use utoipa::ToSchema;
 
 use super::common::Unreached;
 
-/// The word lists, the moderation check, and how long people count as new.
+/// The word lists, the moderation check, and how long new users have stricter limits.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct ModerationRules {
     pub lists: Vec<CountedWordList>,
@@ -13,13 +13,13 @@ pub struct ModerationRules {
     #[schema(required)]
     pub check: Option<CheckSettings>,
     pub new_user_hours: u32,
-    /// The size of all rules.
+    /// The total size of the moderation rules, in bytes.
     pub bytes: usize,
     pub bytes_max: usize,
     pub unreached: Unreached,
 }
 
-/// Words, and what happens to a text with one of them.
+/// A word list (blocklist), with the action for texts that match it.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(default)]
 pub struct WordList {
@@ -27,19 +27,21 @@ pub struct WordList {
     pub name: String,
     #[schema(required)]
     pub action: WordAction,
-    /// Whole words and phrases. A `*` at either end matches any continuation of the word there.
+    /// Whole words and phrases. A `*` at the start or end of a word is a wildcard for the rest of
+    /// that word.
     #[schema(required)]
     pub words: Vec<String>,
-    /// Texts that also match inside words.
+    /// Strings that match anywhere, even inside a longer word.
     #[schema(required)]
     pub parts: Vec<String>,
-    /// Words and phrases that always pass.
+    /// Words and phrases that never count as a match.
     #[schema(required)]
     pub exceptions: Vec<String>,
     /// The ids of the groups in which the list applies. Empty: everywhere.
     #[schema(required)]
     pub groups: Vec<String>,
-    /// The message that a refused sender sees. Empty: a default text that names the word.
+    /// The error text that the sender of a refused message sees. Empty: a default text that quotes
+    /// the matching word.
     #[schema(required)]
     pub message: String,
 }
@@ -52,7 +54,7 @@ pub struct CountedWordList {
     pub matches: u64,
 }
 
-/// What happens to a text with a match.
+/// What happens to a text that matches a word list.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum WordAction {
@@ -62,7 +64,7 @@ pub enum WordAction {
     Refuse,
 }
 
-/// Adds or changes a word list. Missing fields stay as they are.
+/// Adds or changes a word list. Omitted fields keep their values.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct WordListChange {
@@ -96,7 +98,7 @@ pub struct WordFile {
     pub encoding: String,
 }
 
-/// The content of a file with words.
+/// The words that were extracted from a file.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct WordsOfFile {
     pub words: Vec<String>,
@@ -113,14 +115,14 @@ pub struct SampleText {
     pub group: Option<String>,
 }
 
-/// What the word lists do with a text.
+/// The result of testing a text against the word lists.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct WordTest {
     pub action: WordVerdict,
     pub matches: Vec<WordMatch>,
 }
 
-/// The strictest action of the lists that match, or `allow`.
+/// The strictest action among the word lists that match, or `allow` if none matches.
 #[derive(Debug, Clone, Copy, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum WordVerdict {
@@ -130,7 +132,7 @@ pub enum WordVerdict {
     Refuse,
 }
 
-/// What a word list has found.
+/// A match between a text and a word list.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct WordMatch {
     pub list: String,
@@ -139,21 +141,22 @@ pub struct WordMatch {
     pub word: String,
 }
 
-/// Sets how long new people have lower limits.
+/// Sets how long new users have stricter limits.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct NewPeopleChange {
-    /// The duration. 0: new people have no lower limits.
+    /// The duration in hours. 0 turns the stricter limits off.
     pub hours: u32,
 }
 
-/// How long new people have lower limits.
+/// How long new users have stricter limits, such as on messages per minute.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct NewPeopleRule {
     pub new_user_hours: u32,
 }
 
-/// The server that judges each message before its delivery.
+/// The settings of the moderation check, a webhook that approves or refuses each message before
+/// delivery.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct CheckSettings {
     pub url: String,
@@ -161,7 +164,7 @@ pub struct CheckSettings {
     pub on_failure: OnCheckFailure,
 }
 
-/// What happens to a message for which the check has no valid answer in time.
+/// What happens to a message if the moderation check does not return a valid answer in time.
 #[derive(Debug, Clone, Copy, Serialize, Deserialize, ToSchema, clap::ValueEnum)]
 #[serde(rename_all = "lowercase")]
 pub enum OnCheckFailure {
@@ -169,7 +172,7 @@ pub enum OnCheckFailure {
     Refuse,
 }
 
-/// Turns the check on, or changes it. Missing fields stay as they are.
+/// Turns the check on, or changes it. Omitted fields keep their values.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema, clap::Args)]
 #[serde(deny_unknown_fields)]
 #[group(skip)]
@@ -190,16 +193,17 @@ pub struct CheckChange {
     pub new_secret: bool,
 }
 
-/// The check after a change.
+/// The settings of the moderation check after a change.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct ChangedCheck {
     #[serde(flatten)]
     pub settings: CheckSettings,
-    /// The secret that signs the check's requests. Null unless it is new.
+    /// The secret that signs the check's requests. Null unless this request has generated a new
+    /// secret.
     #[schema(required)]
     pub secret: Option<String>,
 }
 
-/// Confirms that a word list or the check is gone.
+/// Confirms that a word list was removed, or that the moderation check was turned off.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 pub struct RuleRemoved {}
