@@ -24,12 +24,12 @@ pub fn command() -> Command {
 #[derive(Debug, Args)]
 #[group(skip)]
 #[command(
-    long_about = "Starts several regions as real processes on this machine, with the \
-    network delays of real regions between them, and replays logs of a real chat channel. Each \
-    log becomes a group, and each speaker becomes a user in one region; half of them connect \
-    over QUIC and half over WebSocket. Prints the address of a web page with one pane per \
-    region. If you kill a node, the demo starts it again. Ctrl-C stops everything and deletes \
-    all temporary files."
+    long_about = "Starts several regions as real processes on this machine, with the network \
+    delays of real regions between them, and replays logs of a real chat channel. Each log becomes \
+    a group, and each speaker becomes a user in one region; half of the users connect over QUIC \
+    and half over WebSocket. Prints the address of a web page with one pane per region. If you \
+    kill a node, the demo starts it again. Ctrl-C stops everything and deletes all temporary \
+    files."
 )]
 pub(super) struct Options {
     /// Do not serve the web page

@@ -138,10 +138,9 @@ fn command() -> Command {
         .about("Self-hosted group chat with nodes in several regions")
         .long_about(
             "Folkmoot is a self-hosted backend for group chat. `folkmoot start` runs a complete \
-             one-node cluster for development, and with `--url` a server for a team. `folkmoot init` \
-             creates a production cluster, and \
-             `folkmoot start --join` adds nodes to it. The other commands ask a running node at \
-             its admin address.",
+             one-node cluster for development; with `--url`, it runs a server for a team. \
+             `folkmoot init` creates a production cluster, and `folkmoot start --join` adds nodes \
+             to it. Most other commands call a running node at its admin address.",
         )
         .subcommand_required(true)
         .arg_required_else_help(true)
@@ -164,7 +163,7 @@ fn connection_flags() -> [Arg; 2] {
             .global(true)
             .env("FOLKMOOT_AT_ADMIN")
             .default_value(DEFAULT_ADMIN_ADDRESS)
-            .help("Admin address of the node to ask, as HOST:PORT, or the https:// address of the app with a key in FOLKMOOT_KEY. After `folkmoot login`, the default is that cluster"),
+            .help("Admin address of a node (HOST:PORT), or the app's https:// address, which needs an API key in FOLKMOOT_KEY. `folkmoot login` changes the default to its cluster"),
         Arg::new("fingerprint")
             .long("fingerprint")
             .global(true)
@@ -177,11 +176,11 @@ fn connection_flags() -> [Arg; 2] {
 #[rustfmt::skip]
 fn sections() -> Vec<Section> {
     let start = Command::new("start")
-        .about("Start the node in the data folder, a new node that joins a cluster, or a development cluster");
+        .about("Start the node in the data folder. A new node joins a cluster, or creates a development cluster");
     // Hide the connection flags, because a node never calls another node's admin address.
     let start = configured(start).args(connection_flags().map(|flag| flag.hide_short_help(true)));
     let init = Command::new("init").about("Create a new cluster with its first region and this node; run this once");
-    let logout = Command::new("logout").about("Revoke the key of `folkmoot login`, and forget it");
+    let logout = Command::new("logout").about("Revoke the key of `folkmoot login`, and delete it from this machine");
     let console = Command::new("console").about("Print a link that opens the console of a development cluster");
     vec![
         ("Start and try", vec![start, configured(init), folkmoot_demo::command(), with_flags::<chat::Flags>("chat"), console]),

@@ -88,25 +88,32 @@ codes! {
     TooLarge = 402, "too_large", false, "the content exceeds the size limit";
     Conflict = 403, "conflict", false, "this client_msg_id was already used for other content";
     Expired = 404, "expired", false, "this client_msg_id is too old: send the message with a new id";
+    /// A cursor is a member's read position.
     CursorAhead = 405, "cursor_ahead", false, "a cursor cannot be beyond the last entry";
     AlreadyExists = 406, "already_exists", false, "the object already exists";
-    /// Clients get it when their session over plain HTTP has ended: open a new one.
+    /// A client also gets this code when its session over plain HTTP has ended: open a new session.
     Gone = 407, "gone", false, "this part of the log was deleted";
+    /// The target is the entry that the request refers to, such as the message to edit.
     TargetNotFound = 408, "target_not_found", false, "the target entry does not exist, or its kind does not allow this";
     // 5xx: temporary failures
     Busy = 500, "busy", true, "the node is overloaded: retry after retry_after";
     Unavailable = 501, "unavailable", true, "the home of the group is unreachable: retry with the same client_msg_id";
+    /// A shard is a partition of a region's groups.
     NotLeader = 502, "not_leader", true, "another node leads this shard";
     Internal = 503, "internal", true, "the node had an internal error: see its log";
-    /// Also for a `client_msg_id` whose stamp is ahead: retry with the same id.
+    /// If the timestamp in a `client_msg_id` is in the future, retry with the same id.
     ClockDrift = 504, "clock_drift", true, "a clock is wrong by more than the limit: check the time synchronisation";
     Deadline = 505, "deadline", true, "no answer arrived in time, and the request may have succeeded: retry with the same client_msg_id";
+    /// The node may lag behind: retry.
     NotHere = 506, "not_here", true, "this node does not have this part of the log";
     StorageFailed = 507, "storage_failed", false, "the disk of this node failed, and the node is stopping: retry at another node with the same client_msg_id";
     Moved = 508, "moved", true, "the group has moved to another region: retry";
+    /// To rekey is to rotate the conversation's key.
     RekeyFirst = 509, "rekey_first", true, "the encrypted conversation needs a new key: rekey, then send the message again";
+    /// A key ends when it is replaced, for example after a change of members.
     OldKey = 510, "old_key", true, "the key of this message has ended: encrypt it again with the current key, and keep its client_msg_id";
     // 6xx: joining a cluster
+    /// That command creates a production cluster.
     JoinRefused = 600, "join_refused", false, "`folkmoot start` created this cluster for development, and it accepts no other nodes: create one with `folkmoot init`";
     JoinTokenUnknown = 601, "join_token_unknown", false, "the join token is unknown: create one with `folkmoot token create`";
     JoinTokenExpired = 602, "join_token_expired", false, "the join token has expired: create a new one";

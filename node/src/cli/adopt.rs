@@ -6,8 +6,7 @@ use folkmoot_ops::api::keys::{Adoption, CredentialNames};
 use super::output::{json_lines, out, printable};
 
 /// The help of `--adopt` in the commands that end a person's rights.
-pub(super) const HELP: &str =
-    "Adopt everything that would pause, also the backup. The person may still know their secrets";
+pub(super) const HELP: &str = "Take over the person's keys, hooks, bots and backup, so that they do not pause. The person may still know the secrets";
 
 pub(super) async fn run(api: &AdminClient, request: Adoption) -> anyhow::Result<()> {
     let reply = api

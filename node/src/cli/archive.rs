@@ -6,21 +6,21 @@ use folkmoot_ops::api::backup::{ArchiveCheck, ArchivePurge, PurgedObjects};
 
 use super::output::{json_lines, out};
 
-/// The old messages in the bucket
+/// The archive of old messages in the S3 bucket
 #[derive(Subcommand)]
 pub(super) enum Action {
-    /// Read every object of the archive, and name the missing and damaged ones
+    /// Read every object of the archive, and list the missing and damaged ones
     #[group(skip)]
     Check {
-        /// Give up the messages in those objects for ever, even if the backup has them, so that
-        /// exports and erasures can continue
+        /// Permanently give up the messages in missing and damaged objects, even if the backup has
+        /// them, so that exports and erasures can continue
         #[arg(long)]
         accept_loss: bool,
     },
     /// Delete the obsolete objects, which still contain deleted messages, without waiting 35 days
     #[group(skip)]
     Purge {
-        /// Delete them, although restores to earlier times may need them
+        /// Delete the objects although restores to earlier times may need them
         #[arg(long)]
         accept_loss: bool,
     },

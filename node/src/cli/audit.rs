@@ -69,21 +69,21 @@ pub(super) struct Flags {
 
 #[derive(Subcommand)]
 enum Action {
-    /// Print the whole log as lines of JSON, with the hashes that prove it
+    /// Print the whole log as lines of JSON, with the hashes needed to verify it
     #[group(skip)]
     Export {
         /// Only the log of this region [default: all]
         #[arg(long, value_name = None)]
         region: Option<String>,
     },
-    /// Check the chain of an export, or of the log in the cluster
+    /// Verify the hash chain of the audit log, in an export or in the cluster
     Verify(VerifyFlags),
 }
 
 #[derive(Args)]
 #[group(skip)]
 struct VerifyFlags {
-    /// File of `audit export` [default: ask the cluster]
+    /// File of `audit export` [default: the cluster's log]
     #[arg(value_name = None)]
     file: Option<String>,
     /// Only the log of this region [default: all]

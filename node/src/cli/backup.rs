@@ -34,10 +34,10 @@ const KEEP_SAFE: &str = "in a safe place outside the cluster. Nobody can restore
 #[group(skip)]
 #[command(arg_required_else_help = true)]
 #[command(
-    long_about = "Back the cluster up into a folder that all nodes share, or into an S3 \
-        bucket. The command writes or prints the recovery key once, and waits for the first \
-        backup. From then on the nodes save what is new every minute. `folkmoot restore` brings \
-        back any second of the last four weeks. For a bucket, set AWS_ACCESS_KEY_ID and \
+    long_about = "Back the cluster up into a folder that all nodes share, or into an S3 bucket. \
+        The command writes or prints the recovery key once, and waits for the first backup. From \
+        then on the nodes save what is new every minute. `folkmoot restore` can restore the state \
+        at any second of the last four weeks. For a bucket, set AWS_ACCESS_KEY_ID and \
         AWS_SECRET_ACCESS_KEY."
 )]
 pub(super) struct Flags {
@@ -51,7 +51,8 @@ pub(super) struct Flags {
     /// Use the recovery key in this file instead of a new one
     #[arg(long, value_name = "FILE")]
     key: Option<String>,
-    /// State that the place lies in this jurisdiction; needed if the cluster has one
+    /// State that the backup's location is in this jurisdiction; required if the cluster has a
+    /// jurisdiction
     #[arg(long, value_name = "NAME")]
     jurisdiction: Option<String>,
     #[command(subcommand)]
@@ -63,23 +64,23 @@ enum Action {
     /// Show which times the backup can restore
     #[group(skip)]
     Ls {
-        /// Read this backup, without a running node
+        /// Location of a backup to read without a running node
         #[arg(value_name = None)]
         url: Option<String>,
     },
-    /// Save what is new, and wait for it
+    /// Back up the latest changes, and wait until they are saved
     #[group(skip)]
     Now {
-        /// Also save the whole state, which otherwise happens once a week
+        /// Also save a full snapshot, which the nodes otherwise do once a week
         #[arg(long)]
         state: bool,
-        /// Give up the uploaded files that the nodes miss: the backup erases their last copies
-        /// after 35 days
+        /// Accept the loss of uploaded files that are missing on the nodes. Their copies in the
+        /// backup are deleted after 35 days
         #[arg(long)]
         accept_loss: bool,
     },
     Check(backup_check::Flags),
-    /// Stop the backups; what is saved stays
+    /// Stop the backups, and keep the data already saved
     Off,
 }
 

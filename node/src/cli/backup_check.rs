@@ -72,30 +72,28 @@ struct Restored {
 #[derive(Args)]
 #[group(skip)]
 #[command(
-    long_about = "Read the whole backup, and report what is missing or damaged. Without \
-        --key a node does this. With --key this command does it, which also proves that the key \
-        fits."
+    long_about = "Read the whole backup, and report what is missing or damaged. Without --key, a node runs the check. With --key, the check runs on this machine, and also proves that the recovery key is correct."
 )]
 pub(super) struct Flags {
-    /// Check this backup, without a running node
+    /// Location of a backup to check without a running node
     #[arg(value_name = None, requires = "key")]
     url: Option<String>,
     /// File with the recovery key
     #[arg(long, value_name = "FILE")]
     key: Option<String>,
     /// Also restore the backup into a folder in TMPDIR, verify every group and its archive, and
-    /// look for every file that a message names
+    /// check that every file attached to a message exists
     #[arg(long, requires = "key")]
     deep: bool,
-    /// Give up the files that the backup lacks, so that checks and restores no longer report
-    /// them
+    /// Accept the loss of files that are missing from the backup, so that checks and restores no
+    /// longer report them
     #[arg(long, requires = "deep")]
     accept_loss: bool,
-    /// Let the backup erase, after 35 days, the files that are older than a day and that nothing
-    /// refers to any longer, such as those of removed nodes
+    /// Mark unreferenced files that are older than a day, such as those of removed nodes. They are
+    /// deleted from the backup after 35 days
     #[arg(long, requires = "deep")]
     prune: bool,
-    /// The region in which this machine stands; needed if the cluster has a jurisdiction
+    /// Region of this machine; required if the cluster has a jurisdiction
     #[arg(long, value_name = "NAME", requires = "deep")]
     region: Option<String>,
     /// Restore into TMPDIR even if this machine is outside the jurisdiction of some data

@@ -19,10 +19,7 @@ pub(super) enum Action {
     Show,
     /// Change to a new CA while the cluster runs
     #[command(
-        long_about = "Change to a new CA while the cluster runs. Every member gets a new \
-        certificate, so remove lost and stolen nodes first. Earlier join tokens and copies of \
-        data folders stop working. If you interrupt the command, the cluster continues, and the \
-        same command waits again."
+        long_about = "Change to a new CA while the cluster runs. Every node of the cluster gets a new certificate, so remove lost and stolen nodes first. Earlier join tokens and earlier copies of data folders stop working. If you interrupt the command, the cluster continues; run the command again to keep waiting."
     )]
     Rotate,
 }

@@ -32,19 +32,19 @@ const WAITING_NOTICE_AFTER: Duration = Duration::from_secs(5);
 #[derive(Args)]
 #[group(skip)]
 #[command(
-    long_about = "Chat in a group. `/me ACTION` describes an action, `/nick NICK` changes \
-        your nick, and `/quit` or the end of the input ends the command. Other lines with a \
-        slash run commands of bots. `//text` sends `/text` unchecked: it is a message unless a \
-        bot has this command. Before it ends, it waits until all messages are sent and shown. It \
-        fails if one was refused."
+    long_about = "Chat in a group. `/me ACTION` describes an action, `/nick NICK` changes your \
+        nick, and `/quit` or the end of the input ends the command. Other lines that begin with a \
+        slash run bot commands. `//text` sends `/text`, which becomes a plain message unless a bot \
+        has that command. Before `chat` exits, it waits until all messages are sent and shown. It \
+        fails if a message was refused."
 )]
 pub(super) struct Flags {
     #[arg(value_name = None, help = groups::NAME_HELP)]
     group: String,
-    /// User to chat as [default: the user of this system]
+    /// User to chat as [default: $USER]
     #[arg(long, value_name = "SUBJECT")]
     user: Option<String>,
-    /// Nick in the group [default: the user]
+    /// Nick in the group [default: the value of --user]
     #[arg(long, value_name = None)]
     nick: Option<String>,
     /// Number of earlier entries to show

@@ -25,7 +25,7 @@ const WITH_REQUESTS: &[Column<CheckConnection>] = &[
 ];
 const OFF: &str = "The check is off.";
 
-/// Your server that judges each message before its delivery
+/// The check: your webhook that allows or refuses each message before delivery
 #[derive(Subcommand)]
 pub(super) enum Action {
     /// Show the check, and the results of its last calls

@@ -22,7 +22,7 @@ pub(super) struct Flags {
 #[derive(Args)]
 #[group(skip)]
 pub(super) struct ManFlags {
-    /// Where the pages go, such as /usr/local/share/man/man1
+    /// Folder for the pages, such as /usr/local/share/man/man1
     #[arg(value_name = None)]
     folder: PathBuf,
 }

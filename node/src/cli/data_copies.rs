@@ -24,13 +24,11 @@ const COPIES: &[Column<DataCopy>] = &[
 const NOT_LISTED: &str = "Not listed: logs, earlier backups, what groups and users abroad keep, \
     and the other data that the manual's page on data residency names as outside the promise";
 
-/// List every copy of a group or a person, and fail if one rests abroad
+/// List every copy of a group or a person, and fail if one is outside its jurisdiction
 #[derive(Args)]
 #[group(skip)]
 #[command(
-    long_about = "Ask all nodes what they have of a group, or of a person's account and own \
-        data, and list it with the bucket and the backup. The exit code is 1 if a copy rests \
-        outside its jurisdiction or a node does not answer, also with --json."
+    long_about = "List every copy of a group, or of a person's account and private data: on the nodes, in the bucket and in the backup. Even with --json, the exit code is 1 if a copy is stored outside its jurisdiction or a node does not answer."
 )]
 pub(super) struct Flags {
     /// The id or name of a group, or else a person: an id, a sign-in name, mail:ADDRESS or sub:SUB

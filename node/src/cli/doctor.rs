@@ -13,12 +13,10 @@ use super::table::text;
 #[derive(Args)]
 #[group(skip)]
 #[command(
-    long_about = "Show what is wrong in the cluster, check the ports, clock, names, \
-        certificate, disk and settings of a node, and say what repairs each problem. The exit \
-        code is 1 if a check is bad; with --json it is 0."
+    long_about = "Show the cluster's problems and how to repair them. Also check a node's ports, clock, names, certificate, disk and settings. The exit code is 1 if a check fails; with --json it is 0."
 )]
 pub(super) struct Flags {
-    /// Also exit with 1 for a critical finding about the backup or another node
+    /// Also exit with 1 for a critical problem with the backup or another node
     #[arg(long)]
     strict: bool,
 }

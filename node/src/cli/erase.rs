@@ -25,7 +25,7 @@ const FAILURES_MAX: u32 = 10;
 struct Common {
     #[arg(value_name = None, help = PERSON_HELP)]
     person: String,
-    /// The reason, for the audit log, which keeps it for ever
+    /// The reason, for the audit log, which keeps it permanently
     #[arg(long, value_name = None)]
     reason: Option<String>,
     /// Return only when the messages are gone
@@ -46,12 +46,12 @@ pub(super) struct SweepFlags {
     /// Only the messages of this most recent period, such as 1h or 7d
     #[arg(long, value_name = "TIME", value_parser = views::seconds)]
     last: Option<u64>,
-    /// All their messages
+    /// Recall all messages of the person
     #[arg(long = "all", id = "all")]
     _all: bool,
 }
 
-/// Delete a person with their messages and their name, for ever
+/// Permanently delete a person, including their messages and their name
 #[derive(Args)]
 #[group(skip)]
 pub(super) struct EraseFlags {
@@ -60,7 +60,7 @@ pub(super) struct EraseFlags {
     /// Erase the person. Without this flag, the command only shows who would be erased
     #[arg(long, conflicts_with = "status")]
     yes: bool,
-    /// Keep their messages and files for the other members, without the name
+    /// Keep the person's messages and files for the other members, without the person's name
     #[arg(long, conflicts_with = "status")]
     keep_messages: bool,
     /// Has no effect

@@ -18,7 +18,7 @@ pub(super) struct Output {
     /// The ZIP archive to write
     #[arg(value_name = None)]
     file: PathBuf,
-    /// Why you need it, for the audit log
+    /// Reason for the export, for the audit log
     #[arg(long, value_name = None)]
     reason: Option<String>,
 }
@@ -29,7 +29,7 @@ pub(super) struct Output {
 pub(super) struct UserFlags {
     #[arg(value_name = None, help = PERSON_HELP)]
     person: String,
-    /// Add what others wrote and the person can read
+    /// Include other people's messages that the person can read
     #[arg(long)]
     conversations: bool,
     /// Has no effect

@@ -92,10 +92,10 @@ pub(super) enum Action {
     },
     /// Move a group to another home region
     #[command(
-        long_about = "Move a group to another home region, which then orders its messages. \
-        Users can keep chatting; at the end, messages wait for a moment. The command waits until \
-        the group has moved. If you interrupt the command, the move continues, and the same \
-        command waits again."
+        long_about = "Move a group to another home region, which then orders its messages. Users \
+        can keep chatting; at the end of the move, messages are briefly delayed. The command waits \
+        until the group has moved. If you interrupt the command, the move continues; run the \
+        command again to keep waiting."
     )]
     #[group(skip)]
     Rehome {
@@ -107,7 +107,7 @@ pub(super) enum Action {
         #[arg(long, help = dry_run::HELP)]
         dry_run: bool,
     },
-    /// Write a group with its members, messages and files into a pack
+    /// Export a group with its members, messages and files as a ZIP archive
     #[group(skip)]
     Export {
         #[arg(value_name = None, help = NAME_HELP)]
@@ -115,7 +115,7 @@ pub(super) enum Action {
         #[command(flatten)]
         output: export::Output,
     },
-    /// Import a pack of `group export`, under a new id
+    /// Import a group from a file of `group export`; the group gets a new id
     Import(import::Flags),
 }
 
@@ -125,11 +125,12 @@ pub(super) struct CreateFlags {
     /// Name of the group
     #[arg(value_name = None)]
     name: String,
-    /// Home region [default: the owner's if it has a jurisdiction, otherwise the node's]
+    /// Home region [default: the owner's region if that is in a jurisdiction, otherwise the node's
+    /// region]
     #[arg(long, value_name = None, default_value = "")]
     region: String,
-    /// The owner: an id, a sign-in name, mail:ADDRESS or sub:SUB. Without accounts, a plain name is
-    /// the `sub` [default: an operator]
+    /// The owner: an id, a sign-in name, mail:ADDRESS or sub:SUB. In a cluster without accounts, a
+    /// plain name means the `sub` of a token [default: an operator]
     #[arg(long, value_name = None, default_value = "")]
     owner: String,
     /// The owner's nick in the group [default: their name]

@@ -36,20 +36,20 @@ const STUCK: &[Column<StuckDelivery>] = &[
 /// Other systems that receive the events of groups
 #[derive(Subcommand)]
 pub(super) enum Action {
-    /// List all
+    /// List all hooks
     Ls,
     /// Send the events of groups to another system
     #[command(
-        long_about = "Send the events of groups to another system: new messages, edits, \
-        recalls, changes of members and others. Reads, reactions, blocks, changed users and \
-        unread messages need --kind. Each event is a CloudEvent in JSON. The events \
-        of a group arrive in order, and at least once; a repetition has the same id. To an \
-        https:// or http:// URL, each event is a signed call (Standard Webhooks); the command \
-        prints the secret once. Answer 2xx within 10 seconds, otherwise the call is repeated; \
-        410 switches the hook off. nats://HOST/SUBJECT publishes in JetStream, and \
-        kafka://HOST/TOPIC writes records with the group as key; with +tls, such as \
-        kafka+tls://, the connection is encrypted. USER:PASSWORD@ logs in; for SCRAM, end the \
-        URL with ?mechanism=scram-sha-512 or ?mechanism=scram-sha-256."
+        long_about = "Send the events of groups to another system: new messages, edits, recalls, \
+        changes of members and others. Events about reads, reactions, blocks, changed users and \
+        unread messages are sent only if --kind selects them. Each event is a CloudEvent in JSON. \
+        The events of a group arrive in order, and at least once; a repeated event has the same \
+        id. To an https:// or http:// URL, each event is sent as a signed request (Standard \
+        Webhooks); the command prints the secret once. Answer 2xx within 10 seconds, otherwise the \
+        request is repeated; 410 switches the hook off. nats://HOST/SUBJECT publishes in \
+        JetStream, and kafka://HOST/TOPIC writes records with the group as key; with +tls, such as \
+        kafka+tls://, the connection is encrypted. To log in, put USER:PASSWORD@ before the host; \
+        for SCRAM, end the URL with ?mechanism=scram-sha-512 or ?mechanism=scram-sha-256."
     )]
     Add(NewHook),
     /// Skip a stuck event, so that the later events of its group can be delivered

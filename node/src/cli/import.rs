@@ -32,8 +32,9 @@ const GUESTS: [(&str, Guests); 3] = [
     ("disable", Guests::Disable),
     ("promote", Guests::Promote),
 ];
-const ABOUT_GUESTS: &str = "`keep` leaves guests in their channels, and makes all public channels closed groups; \
-    `disable` treats them as deleted people; `promote` lets them join all public channels";
+const ABOUT_GUESTS: &str = "`keep` leaves guests in their channels, and makes all public channels \
+    closed groups; `disable` treats guests as deleted people; `promote` lets guests join all \
+    public channels";
 /// Interval between checks of whether another import has ended.
 const POLL: Duration = Duration::from_secs(1);
 /// Interval between progress reports.
@@ -44,33 +45,34 @@ const PROGRESS_EVERY: Duration = Duration::from_secs(10);
 pub(super) struct Flags {
     /// The archive, or its unpacked folder
     file: PathBuf,
-    /// Maps people to users: lines such as ada@example.org,account:ada
+    /// File that maps people in the archive to users, with lines such as
+    /// ada@example.org,account:ada
     #[arg(long, value_name = "FILE")]
     map: Option<PathBuf>,
-    /// Write a password link for each imported account without a password into this CSV file
+    /// Write this CSV file, with a link to set a password for each imported account that has none
     #[arg(long, value_name = "FILE")]
     links: Option<PathBuf>,
-    /// Name the source of this archive, to keep it apart from imports with another name even if
-    /// they use the same ids
+    /// Name for the archive's source. Imports from different sources stay separate even if they use
+    /// the same ids
     #[arg(long, value_name = "NAME")]
     source: Option<String>,
     #[arg(long, value_name = None, value_parser = GUESTS.map(|(name, _)| name), help = ABOUT_GUESTS)]
     guests: Option<String>,
-    /// Revoke or keep the rights that an earlier import gave and this archive does not
+    /// Revoke or keep rights that an earlier import granted but that this archive lacks
     #[arg(long, id = "lost-rights", value_name = None, value_parser = ["revoke", "keep"])]
     lost_rights: Option<String>,
-    /// Succeed even if some folders with messages are not read
+    /// Succeed even if the import skips some folders with messages
     #[arg(long)]
     allow_unread: bool,
-    /// Restore the messages of direct chats that a retention period has deleted
+    /// In direct chats, restore messages that were deleted by a retention period
     #[arg(long)]
     bring_back: bool,
-    /// Check the archive, show who its people would be, and change nothing
+    /// Check the archive, show which users its people would become, and change nothing
     #[arg(long)]
     dry_run: bool,
 }
 
-/// Import people, groups and messages from another chat. A second run adds only what is new
+/// Import people, groups and messages from another chat system. A second run adds only what is new
 #[derive(Subcommand)]
 pub(super) enum Action {
     /// Import the export of a Slack workspace

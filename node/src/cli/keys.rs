@@ -27,7 +27,7 @@ const KEYS: &[Column<KeyDetails>] = &[
 /// API keys: for application servers (HTTP API) and for scripts (admin API)
 #[derive(Subcommand)]
 pub(super) enum Action {
-    /// List all
+    /// List all API keys
     Ls,
     /// Create a key, and print its secret once
     Create(CreateFlags),
@@ -59,7 +59,8 @@ pub(super) struct CreateFlags {
     #[arg(long, value_name = None, conflicts_with_all = ["scope", "group"])]
     #[arg(value_parser = PossibleValuesParser::new(Role::ALL.map(Role::name)))]
     role: Option<String>,
-    /// Limit the scopes to this group, given by id or name; up to 50 times [default: all groups]
+    /// Limit the scopes to this group, given by id or name; can be repeated for up to 50 groups
+    /// [default: all groups]
     #[arg(long, value_name = None)]
     group: Vec<String>,
     /// How long the key works, such as 12h or 90d [default: until you revoke it]

@@ -28,13 +28,11 @@ const NODE_HELP: &str = "Number or name of the node";
 /// The nodes of the cluster
 #[derive(Subcommand)]
 pub(super) enum Action {
-    /// List all
+    /// List all nodes
     Ls,
     /// Move all shards away from a node, which stays in the cluster
     #[command(
-        long_about = "Move all shards away from a node, which stays in the cluster. The command \
-        waits until the node has none. If you interrupt the command, the cluster continues, and \
-        the same command waits again."
+        long_about = "Move all shards away from a node, which stays in the cluster. The command waits until the node has no shards. If you interrupt the command, the cluster continues; run the command again to keep waiting."
     )]
     #[group(skip)]
     Drain {
@@ -46,12 +44,12 @@ pub(super) enum Action {
         #[arg(long, help = dry_run::HELP, conflicts_with = "undo")]
         dry_run: bool,
     },
-    /// Move all shards away from a node, and remove the node from the cluster for ever
+    /// Move all shards away from a node, and remove the node from the cluster permanently
     #[group(skip)]
     Decommission {
         #[arg(value_name = None, help = NODE_HELP)]
         node: String,
-        /// Give up the uploaded files that the node cannot hand over
+        /// Accept the loss of uploaded files that the node cannot transfer to other nodes
         #[arg(long)]
         accept_loss: bool,
         #[arg(long, help = dry_run::HELP)]

@@ -25,7 +25,7 @@ pub(super) struct Flags {
     /// Read the replica on this node, given by number or name [default: the nearest replica]
     #[arg(long, value_name = "NODE", default_value = "")]
     at: String,
-    /// Print only entries after this seq
+    /// Print only entries after this sequence number
     #[arg(long, value_name = "SEQ", default_value = "0")]
     after: u64,
     /// Keep printing new entries

@@ -34,8 +34,8 @@ const FOUND: &[Column<Found>] = &[
 pub(super) enum Action {
     /// Check the data folder of a stopped node
     #[command(
-        long_about = "Check the whole data folder of a stopped node: the checksums, the chain \
-        and the rows of each group, and the log of each replica. The command changes nothing. If \
+        long_about = "Check the whole data folder of a stopped node: the checksums, the hash chain \
+        and the state of each group, and the log of each replica. The command changes nothing. If \
         it finds damage, it fails and prints the command for the repair."
     )]
     #[group(skip)]
@@ -46,18 +46,18 @@ pub(super) enum Action {
     },
     /// Replace the damaged parts in the data folder of a stopped node
     #[command(
-        long_about = "Replace the damaged parts in the data folder of a stopped node. The \
-        command copies all intact data into a new store, and keeps the old store next to it. The \
-        next start of the node fetches the rest from the other nodes. This needs free disk space \
-        as large as the store."
+        long_about = "Replace the damaged parts in the data folder of a stopped node. The command \
+        copies all intact data into a new store, and keeps the old store next to it. At its next \
+        start, the node fetches the rest from the other nodes. The repair needs free disk space as \
+        large as the store."
     )]
     #[group(skip)]
     Repair {
         /// Data folder of the stopped node
         #[arg(long, value_name = "DIR")]
         data: String,
-        /// Also drop data that no other node has; and let a node vote although its folder is older
-        /// than the last state that other nodes saw
+        /// Drop damaged data even if no other node has a copy. Also let the node vote even if its
+        /// folder is older than the last state that other nodes saw
         #[arg(long)]
         accept_loss: bool,
     },

@@ -18,8 +18,9 @@ const ADVICE: &str = "Open it to become an owner of this server. It works once, 
 const RETRY_DELAYS: (Duration, Duration) = (Duration::from_millis(100), Duration::from_secs(5));
 
 pub(super) fn command() -> Command {
-    Command::new("owner")
-        .about("Print a link with which somebody becomes an owner; the former link ends")
+    Command::new("owner").about(
+        "Print a link that makes its user an owner of the cluster; the previous link stops working",
+    )
 }
 
 pub(super) async fn run(api: &AdminClient) -> anyhow::Result<()> {

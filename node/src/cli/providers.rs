@@ -27,17 +27,18 @@ const PROVIDERS: &[Column<ProviderSettings>] = &[
 ];
 
 const NAME_HELP: &str = "Name of the provider: small letters, digits and hyphens";
-const LOSS_HELP: &str = "Pause the keys, hooks and bots whose creators lose the necessary role";
+const LOSS_HELP: &str =
+    "Proceed although this pauses the keys, hooks and bots whose creators lose the necessary role";
 
 /// OpenID Connect providers at which people sign in
 #[derive(Subcommand)]
 pub(super) enum Action {
-    /// List all
+    /// List all providers
     Ls,
-    /// Add a provider, or change the settings that you name
+    /// Add a provider, or change the settings that you pass
     Set(Box<SetFlags>),
-    /// Remove a provider, and so end its sessions and the roles from its groups. The accounts stay,
-    /// and need another provider or a password link
+    /// Remove a provider. Its sessions and the roles from its groups end. The accounts stay, but
+    /// need another provider or a password link
     #[group(skip)]
     Rm {
         #[arg(help = NAME_HELP)]
@@ -45,8 +46,8 @@ pub(super) enum Action {
         #[arg(long, help = LOSS_HELP)]
         accept_loss: bool,
     },
-    /// Let a person of a provider sign in to an existing account. Its password then stops working,
-    /// unless it belongs to an owner
+    /// Link a person's identity at a provider to an existing account. The account's password then
+    /// stops working, unless the person is an owner
     #[group(skip)]
     Attach {
         #[arg(help = NAME_HELP)]
@@ -55,12 +56,13 @@ pub(super) enum Action {
         person: String,
         /// The person's id at the provider, as `folkmoot user show` prints it
         sub: String,
-        /// If another account has this id, take it from that account, which keeps its messages
+        /// If another account has this id, unlink the id from that account, which keeps its
+        /// messages
         #[arg(long)]
         take: bool,
     },
     /// Unlink a provider from an account, whose password then works again. If the person signs in
-    /// through the provider, they count as a newcomer
+    /// through the provider, they get a new account
     #[group(skip)]
     Detach {
         #[arg(help = NAME_HELP)]
@@ -68,7 +70,7 @@ pub(super) enum Action {
         #[arg(value_name = None, help = PERSON_HELP)]
         person: String,
     },
-    /// Say who may use a password. With `owners`, all others are signed out, and need a provider
+    /// Set who may use a password. With `owners`, all others are signed out, and need a provider
     #[group(skip)]
     Passwords {
         #[arg(id = "for", value_name = None, value_parser = ["owners", "everybody"])]
@@ -81,7 +83,7 @@ pub(super) enum Action {
 pub(super) struct SetFlags {
     #[arg(help = NAME_HELP)]
     name: String,
-    /// Address of the provider, exactly as its tokens name it
+    /// Address of the provider, exactly as in the `iss` claim of its tokens
     #[arg(long, value_name = None)]
     issuer: Option<String>,
     /// Id of this cluster at the provider
@@ -93,15 +95,15 @@ pub(super) struct SetFlags {
     /// Claim with the name that others see, until the person chooses one [default: name]
     #[arg(long, value_name = None)]
     name_claim: Option<String>,
-    /// Claim with the URL of a picture. For a person who never had a picture, the node copies it
-    /// from a public address or from the provider; "" for none [default: picture]
+    /// Claim with the URL of a picture. For a person who never had a picture, the node downloads
+    /// the picture if the URL is public or the provider's; "" for none [default: picture]
     #[arg(long, value_name = None)]
     picture_claim: Option<String>,
     #[arg(long, value_name = None)]
     #[arg(
-        help = "Claim with the groups for --allow and --role. In all claims, dots \
-        lead into objects, whose keys may have dots too: resource_access.chat.example.org.roles \
-        [default: groups]"
+        help = "Claim with the groups for --allow and --role. In any claim name, a dot selects a \
+        field of a nested object; field names may contain dots too, as in \
+        resource_access.chat.example.org.roles [default: groups]"
     )]
     roles_claim: Option<String>,
     /// Claim with an id of a person that never changes, such as oid; `email` and other names are
@@ -114,42 +116,41 @@ pub(super) struct SetFlags {
         of the app; `off` for none; \"\" for the default [default: its end_session_endpoint]"
     )]
     sign_out_url: Option<String>,
-    /// Give the provider's people the accounts of this realm, which belongs to a current or former
-    /// provider
+    /// Use the accounts of this realm. A realm is the set of accounts of a current or former
+    /// provider; `provider ls` shows it
     #[arg(long, value_name = None)]
     realm: Option<String>,
     /// File with the client's secret; - reads it from standard input
     #[arg(long, value_name = "FILE")]
     client_secret_file: Option<String>,
     /// Scopes to ask for, separated by commas. With `email`, operators can find people by their
-    /// address. Some providers send groups only with `groups` [default: openid,profile]
+    /// address. Some providers send groups only with the scope `groups` [default: openid,profile]
     #[arg(long, value_delimiter = ',')]
     scope: Option<Vec<String>>,
     /// Members of this group have this role in the console; can be repeated; "" for none
     #[arg(long, value_name = "GROUP=ROLE")]
     role: Option<Vec<String>>,
     /// Only members of this group may sign in; can be repeated; "" for no such limit. With '*',
-    /// everybody whom the provider knows gets an account: at a public provider, that is anybody
+    /// every user of the provider gets an account, which at a public provider means anybody
     /// [default: people who have an account, an invitation or a group of --role]
     #[arg(long, value_name = "GROUP")]
     allow: Option<Vec<String>>,
-    /// When the issuer, client id or subject claim changes: people still have the same ids, and
-    /// keep their accounts, sessions and roles. If an id now names somebody else, that person gets
+    /// Confirm that people keep their ids when the issuer, client id or subject claim changes.
+    /// Accounts, sessions and roles stay. If an id then belongs to somebody else, that person gets
     /// the account
     #[arg(long, conflicts_with = "realm")]
     same_people: bool,
-    /// Everybody gets a new account, also people who are disabled. The sessions and roles from the
-    /// provider end
+    /// The opposite of --same-people: everybody gets a new account, even disabled people. The
+    /// sessions and roles from the provider end
     #[arg(long, conflicts_with_all = ["realm", "same_people"])]
     other_people: bool,
-    /// Time, such as 1h, within which people are signed out if the provider no longer knows them,
-    /// or if they have left the groups of --allow: 5s to 30d, or `off` [default: 1h]
+    /// Time, such as 1h, within which people are signed out if the provider no longer confirms
+    /// them, or if they have left the groups of --allow: 5s to 30d, or `off` [default: 1h]
     #[arg(long, value_name = "TIME", value_parser = seconds_or_off)]
     recheck: Option<u64>,
     #[arg(long, value_name = None, value_parser = ["auto", "post"])]
     #[arg(
-        help = "How the secret travels; `post` is client_secret_post, whatever the \
-        provider lists [default: auto]"
+        help = "How the node sends the client secret; `post` forces client_secret_post, whichever methods the provider lists [default: auto]"
     )]
     client_auth: Option<String>,
     #[arg(long, help = LOSS_HELP)]

@@ -25,8 +25,7 @@ fn the_reference_page_is_current() {
     let mut page = Page::new("Commands", SOURCES);
     page.text(&about(&program));
     page.text(
-        "`folkmoot help COMMAND` prints the same. A *TIME* is a number with `s`, `m`, `h`, `d` or \
-         `y`, unless its flag says otherwise.",
+        "`folkmoot help COMMAND` prints these descriptions. A *TIME* is a number with `s`, `m`, `h`, `d` or `y`, unless its flag says otherwise.\n\nA *shard* is a partition of a region's groups, and its *voters* are the nodes that replicate it with Raft. A group's *home* is the region that orders its messages. A *jurisdiction* is a set of regions whose data only their own nodes may store. To *recall* a message is to delete it for everybody. A *pack* is an export file of groups. The [glossary](../glossary.md) explains other terms.",
     );
     let link = |one: &Command| format!("[`{0}`](#folkmoot-{0})", one.get_name());
     let index = sections().into_iter().map(|(title, commands)| {

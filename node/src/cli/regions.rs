@@ -28,13 +28,11 @@ const REGIONS: &[Column<ListedRegion>] = &[
 /// The regions of the cluster
 #[derive(Subcommand)]
 pub(super) enum Action {
-    /// List all
+    /// List all regions
     Ls,
     /// Let in all users whose home shard was lost in the removal of a region or in a restore
     #[command(
-        long_about = "Let in all users whose home was given up with a region, also those who \
-        were disabled before. Guests get the default kind. So first repeat `user disable` and \
-        `user kind`, or admit people one by one with `user enable`."
+        long_about = "Restore access for all users whose home shard was lost with a region. Disabled users regain access too, and guests get the default kind. To prevent that, first repeat your earlier `user disable` and `user kind` commands, or admit people one by one with `user enable`."
     )]
     #[group(skip)]
     Admit {
@@ -42,10 +40,11 @@ pub(super) enum Action {
         #[arg(value_name = None)]
         region: String,
     },
-    /// Give the shards of a region to another one, and remove its nodes for ever
+    /// Remove a region and its nodes permanently, and give its shards to another region
     #[command(
-        long_about = "Give the shards of a region to another one, and remove its nodes for ever. \
-        Without a flag, the command only says what it would do. If you interrupt it, repeat it."
+        long_about = "Remove a region and its nodes permanently, and give its shards to another \
+        region. Without a flag, the command only shows what it would do. If you interrupt it, \
+        repeat it."
     )]
     #[group(skip)]
     Remove {
@@ -57,21 +56,23 @@ pub(super) enum Action {
     },
     /// Set the survival goal of a region
     #[command(
-        long_about = "Set the survival goal of a region. `node`: the shards survive the loss of \
-        a node; all their voters are in the region, so that commits do not wait for other \
-        regions. `region`: the shards survive the loss of a region; their voters are in three \
-        regions, and each commit waits for the nearest other one. `topology`: `node` if the \
-        region has three nodes, else `region` once the cluster has three regions; in two \
-        regions, three voters over both once the cluster has three nodes. A change moves the \
-        voters of one shard after the other; `region ls` shows what the shards survive now."
+        long_about = "Set the survival goal of a region. `node`: the shards survive the loss of a \
+        node; all their voters are in the region, so that commits do not wait for other regions. \
+        `region`: the shards survive the loss of a region; their voters are in three regions, and \
+        each commit waits for the nearest other region. `topology` acts as `node` if the region \
+        has three nodes, and otherwise as `region` if the cluster has three regions. With two \
+        regions and three nodes in total, `topology` spreads three voters over both regions. A \
+        change moves the voters of one shard after the other; `region ls` shows what the shards \
+        survive now."
     )]
     Goal(GoalFlags),
     /// Put regions into a jurisdiction, so that only its nodes store their data
     #[command(
-        long_about = "Put regions into a jurisdiction, so that only its nodes store the groups \
-        and users whose home is there. You cannot undo this. Without --yes, the command only says \
-        what it would do. Voters then move home, and the nodes abroad delete their copies; \
-        `region ls` shows the nodes that have not finished."
+        long_about = "Put regions into a jurisdiction. Only the nodes of that jurisdiction then \
+        store the groups and users of these regions. You cannot undo this. Without --yes, the \
+        command only shows what it would do. After the change, voters move into the jurisdiction, \
+        and the nodes outside it delete their copies; `region ls` shows the nodes that have not \
+        finished."
     )]
     Set(JurisdictionRequest),
 }

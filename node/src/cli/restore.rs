@@ -52,9 +52,9 @@ const MEDIA_LOCATION_HINT: &str = "This is about `media` or `s3_bucket` of the r
 #[derive(Args)]
 #[group(skip)]
 #[command(
-    long_about = "Bring a cluster back from its backup into an empty data folder. The result \
-        is one node with all shards and files, which other nodes can join. Keys of the \
-        configuration replace those that the backup has from a former node. For a bucket, set \
+    long_about = "Bring a cluster back from its backup into an empty data folder. The result is \
+        one node with all shards and files, which other nodes can join. Configuration keys that \
+        you set override the former node's values in the backup. For a bucket, set \
         AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, and AWS_SESSION_TOKEN if the key is \
         temporary."
 )]
@@ -65,40 +65,41 @@ pub(super) struct Flags {
     /// File with the recovery key
     #[arg(long, value_name = "FILE", required_unless_present_any = ["go_live", "from"])]
     key: Option<String>,
-    /// Restore what the cluster had at this time, such as 2026-03-01T02:59:30Z [default: the
-    /// latest]
+    /// Restore the cluster's state at this time, such as 2026-03-01T02:59:30Z [default: the latest]
     #[arg(long, value_name = "TIME", value_parser = parse_time)]
     at: Option<u64>,
-    /// Instead of a backup, use the data folder of a stopped node whose cluster has lost its
-    /// majority for ever. Give that node's configuration, and an empty folder as --data
+    /// Instead of a backup, use the data folder of a stopped node whose cluster has permanently
+    /// lost its majority. Pass that node's configuration, and an empty folder as --data
     #[arg(long, value_name = "DIR", conflicts_with_all = ["backup", "key", "at", "beside"])]
     #[arg(conflicts_with_all = ["files_of", "archive", "go_live", "require_files"])]
     from: Option<String>,
     /// Restore even if the backup of some shards ends before the wanted time. With --go-live:
-    /// replace the original even if it still runs. With --from: give up the other nodes
+    /// replace the original cluster even if it still runs. With --from: accept the loss of the
+    /// other nodes
     #[arg(long)]
     accept_loss: bool,
-    /// Restore even if this machine is outside the jurisdiction of some data. With a
-    /// jurisdiction, --region says where the machine is
+    /// Restore even if this machine is outside the jurisdiction of some data. Use --region to state
+    /// where the machine is
     #[arg(long, conflicts_with_all = ["go_live", "from", "archive"])]
     accept_abroad: bool,
     /// End with exit code 1 if an uploaded file is damaged or missing. All else is restored
     /// anyway
     #[arg(long, conflicts_with = "go_live")]
     require_files: bool,
-    /// Run the result as a copy on loopback, for `group export`, while the real cluster runs
+    /// Run the restored cluster as a copy on loopback, for `group export`, while the real cluster
+    /// runs
     #[arg(long, requires = "data")]
     beside: bool,
-    /// Only bring back lost files that were uploaded to these nodes, such as 1,3. Give the
-    /// configuration of the node that misses them; it may run
+    /// Only bring back lost files that were uploaded to these nodes, such as 1,3. Pass the
+    /// configuration of the node that lacks the files; that node may be running
     #[arg(long, value_name = "NODES", value_delimiter = ',')]
     #[arg(conflicts_with_all = ["beside", "accept_loss", "go_live"])]
     files_of: Option<Vec<u32>>,
-    /// Only bring back lost objects of the archive; with --at, also those that were in use
-    /// since then. Give the configuration of a node; it may run
+    /// Only bring back lost objects of the archive; with --at, also objects that were in use since
+    /// that time. Pass the configuration of a node, which may be running
     #[arg(long, conflicts_with_all = ["beside", "accept_loss", "go_live", "files_of"])]
     archive: bool,
-    /// Let the running, restored cluster send pushes, call hooks and bots, pay, and write
+    /// Let the running, restored cluster send pushes, call hooks and bots, make payments, and write
     /// backups
     #[arg(long, conflicts_with_all = ["backup", "key", "at", "beside"])]
     pub go_live: bool,

@@ -39,15 +39,15 @@ const HOLDS: &[Column<Hold>] = &[
 #[derive(Args)]
 #[group(skip)]
 #[command(
-    long_about = "Show or change how long the cluster keeps messages. New limits delete \
-        nothing at first: the command only reports what they would delete. `folkmoot retention \
-        --enforce` then makes them hold. Only a backup brings deleted messages back."
+    long_about = "Show or change how long the cluster keeps messages. New limits delete nothing at \
+        first: the command only reports what they would delete. `folkmoot retention --enforce` \
+        then applies the limits. Deleted messages can be restored only from a backup."
 )]
 pub(super) struct Flags {
-    /// Delete messages of this age in all groups, such as 1y; `off`: keep them
+    /// In all groups, delete messages older than this, such as 1y; `off`: keep them
     #[arg(long, value_name = "TIME", value_parser = seconds_or_off)]
     keep: Option<u64>,
-    /// Delete no message before this age, whatever its group or sender wants. A message with a
+    /// Delete no message before this age, whatever its group or sender has set. A message with a
     /// timer is hidden when its timer ends, and deleted TIME after that. Recalls still erase at
     /// once; `off`: no such limit
     #[arg(long, value_name = "TIME", value_parser = seconds_or_off)]
@@ -56,13 +56,13 @@ pub(super) struct Flags {
     /// and files; `off`: keep it
     #[arg(long, value_name = "TIME", value_parser = seconds_or_off)]
     dissolved: Option<u64>,
-    /// Move messages older than this, such as 90d, into `s3_bucket`. They never move back, and
-    /// leave the search, the inbox and the list of photos. `off`: stop moving messages. Takes
-    /// effect without --enforce
+    /// Move messages older than this, such as 90d, into `s3_bucket`. Archived messages never move
+    /// back, and do not appear in searches, the inbox or the list of photos. `off`: stop moving
+    /// messages. Takes effect without --enforce
     #[arg(long, value_name = "TIME", value_parser = seconds_or_off)]
     #[arg(conflicts_with_all = ["enforce", "keep", "at_least", "dissolved"])]
     archive: Option<u64>,
-    /// Enforce the proposed limits
+    /// Start deleting according to the limits that you have set
     #[arg(long, conflicts_with_all = ["keep", "at_least", "dissolved"])]
     enforce: bool,
 }
@@ -70,9 +70,9 @@ pub(super) struct Flags {
 /// Legal holds, which keep expired and recalled messages
 #[derive(Subcommand)]
 pub(super) enum HoldAction {
-    /// List all
+    /// List all legal holds
     Ls,
-    /// Keep the messages that expire or are recalled. Users do not see them any longer
+    /// Add a legal hold, which keeps expired and recalled messages but hides them from users
     #[group(skip)]
     Add {
         /// Name of the hold: letters, digits, - and _
@@ -81,12 +81,12 @@ pub(super) enum HoldAction {
         /// Only in the group with this id or name; can be repeated [default: all]
         #[arg(long)]
         group: Vec<String>,
-        /// Only in the groups and direct chats of this person, whose erasure is postponed: an id, a
-        /// sign-in name, mail:ADDRESS or sub:SUB; can be repeated
+        /// Only in the groups and direct chats of this person (an id, a sign-in name, mail:ADDRESS
+        /// or sub:SUB); can be repeated. The hold postpones the person's erasure
         #[arg(long, value_name = "PERSON")]
         user: Vec<String>,
     },
-    /// Write the held groups into a pack, with their expired and recalled messages
+    /// Export the groups under a legal hold, with their expired and recalled messages
     #[group(skip)]
     Export {
         /// Name of the hold: letters, digits, - and _

@@ -24,21 +24,21 @@ const ROLES: &[Column<RoleHolder>] = &[
 /// The people who run and moderate the cluster
 #[derive(Subcommand)]
 pub(super) enum Action {
-    /// List all
+    /// List all people who have a role
     Ls,
     /// Give a person a role, in place of the one that they have
     #[group(skip)]
     Set {
         #[arg(value_name = None, help = PERSON_HELP)]
         person: String,
-        /// An owner may do everything. An operator runs the nodes, a moderator looks after people
-        /// and groups, and an auditor reads what they did
+        /// An owner may do everything. An operator runs the nodes, a moderator manages people and
+        /// groups, and an auditor reads the audit log
         #[arg(value_name = None, value_parser = Role::ALL.map(Role::name))]
         role: String,
         #[command(flatten)]
         flags: LossFlags,
     },
-    /// Take a person's role away: their console and their laptops lose it at once
+    /// Remove a person's role. Their console and `folkmoot login` sessions lose the role at once
     #[group(skip)]
     Remove {
         #[arg(value_name = None, help = PERSON_HELP)]
@@ -46,14 +46,14 @@ pub(super) enum Action {
         #[command(flatten)]
         flags: LossFlags,
     },
-    /// Let only passkeys open the console. Turning it on ends other sign-ins, and the keys of
-    /// laptops
+    /// Require a passkey for the console. `on` ends all other console sessions, and revokes the
+    /// keys of `folkmoot login`
     #[group(skip)]
     Passkey {
         #[arg(value_name = None, value_parser = ["on", "off"])]
         state: String,
     },
-    /// Make the link with which a person allows their first passkey for the console
+    /// Create the link with which a person confirms a passkey for the console
     #[group(skip)]
     PasskeyLink {
         #[arg(value_name = None, help = PERSON_HELP)]
@@ -66,7 +66,8 @@ pub(super) enum Action {
 #[derive(Args)]
 #[group(skip)]
 pub(super) struct LossFlags {
-    /// Pause the keys, hooks and bots that the person could no longer create
+    /// Proceed although this pauses those of the person's keys, hooks and bots that need the old
+    /// role
     #[arg(long)]
     accept_loss: bool,
     #[arg(long, help = adopt::HELP)]

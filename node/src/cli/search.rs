@@ -20,7 +20,7 @@ const INDEXES: &[Column<NodeIndex>] = &[
 #[derive(Args)]
 #[group(skip)]
 pub(super) struct Flags {
-    /// Build new indexes in the background; the old ones answer until then
+    /// Build new indexes in the background; searches use the old indexes meanwhile
     #[arg(long)]
     rebuild: bool,
 }

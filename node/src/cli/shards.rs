@@ -52,7 +52,7 @@ const POLLS_MAX: u32 = 150;
 /// The shards of the cluster
 #[derive(Subcommand)]
 pub(super) enum Action {
-    /// List all
+    /// List all shards
     Ls,
     /// Show a shard on all nodes: which node leads, votes or follows, and how far each is behind
     #[group(skip)]
@@ -63,10 +63,11 @@ pub(super) enum Action {
     },
     /// Split an overloaded shard: a part of its slots gets its own leader
     #[command(
-        long_about = "Split an overloaded shard. The upper part of its slots becomes a new \
-        shard with its own leader. The new shard starts on the same voters, and the cluster then \
-        distributes it like any other. Nothing is copied; the groups of the new shard pause for \
-        about an election. The command waits for that. You cannot undo a split."
+        long_about = "Split an overloaded shard. Each shard covers a range of slots, to which \
+        groups are assigned. The upper part of the range becomes a new shard with its own leader. \
+        The new shard starts on the same voters, and the cluster later rebalances it like any \
+        other shard. Nothing is copied; the groups of the new shard pause for about one leader \
+        election. The command waits until the new shard is ready. You cannot undo a split."
     )]
     Split(SplitFlags),
 }

@@ -23,16 +23,17 @@ const COLUMNS: &[Column<SharedConfigKey>] = &[
     }),
 ];
 
-const LOSS_HELP: &str = "Change `issuer` although the users then start again without their groups";
+const LOSS_HELP: &str =
+    "Change `issuer` although every user then becomes a new user without groups";
 const NO_TRIAL_HELP: &str =
-    "Change `s3_*` keys without trying their bucket, such as one that does not exist yet";
+    "Change `s3_*` keys without testing the bucket, for example if it does not exist yet";
 
 /// The configuration that all nodes share
 #[derive(Subcommand)]
 pub(super) enum Action {
-    /// List all
+    /// List all shared keys
     Ls,
-    /// Set keys for all nodes that do not set them themselves
+    /// Set configuration keys for all nodes. A node's own value overrides the shared one
     #[command(after_help = format!("Keys: {}", Vec::from_iter(shared::names()).join(", ")))]
     #[group(skip)]
     Set {
@@ -40,7 +41,8 @@ pub(super) enum Action {
         accept_loss: bool,
         #[arg(long, help = NO_TRIAL_HELP)]
         no_trial: bool,
-        /// State that a new `s3_bucket` lies in this jurisdiction; needed if the cluster has one
+        /// State that a new `s3_bucket` is in this jurisdiction; required if the cluster has a
+        /// jurisdiction
         #[arg(long, value_name = "NAME")]
         jurisdiction: Option<String>,
         /// Pairs of key and value. Set keys that depend on each other in one command. For a secret,

@@ -42,13 +42,13 @@ const STATUS: &[Column<NodeStatus>] = &[
 #[error("the cluster is not healthy")]
 pub(super) struct Unhealthy;
 
-/// Say whether the cluster is healthy, and show the state of the node
+/// Report whether the cluster is healthy, and show the state of the node
 #[derive(Args)]
 #[group(skip)]
 #[command(
-    long_about = "Say whether the cluster is healthy, and show the state of the node. The \
-        exit code is 1 if something is wrong. With --json it is 0, and the field `healthy` has \
-        the answer."
+    long_about = "Report whether the cluster is healthy, and show the state of the node. The exit \
+        code is 1 if something is wrong. With --json, the exit code is 0: read the field \
+        `healthy`."
 )]
 pub(super) struct Flags {
     /// Exit with 1 only if this node cannot serve clients, as for a container's health check

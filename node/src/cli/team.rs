@@ -40,7 +40,7 @@ fn list(text: &str) -> Vec<String> {
     items.map(str::to_owned).collect()
 }
 
-/// The people of the cluster as colleagues
+/// The team, in which users are colleagues who find each other in a directory
 #[derive(Subcommand)]
 pub(super) enum Action {
     /// Show the team and its groups
@@ -51,10 +51,10 @@ pub(super) enum Action {
         /// The name that the app shows
         #[arg(long, value_name = None)]
         name: Option<String>,
-        /// Features to turn off for everybody: packets, nearby; or `none`
+        /// Features to turn off for everybody: `packets` (red packets), `nearby`, or `none`
         #[arg(long, value_name = "LIST")]
         off: Option<String>,
-        /// Turn it on although open groups become visible
+        /// Turn the team on although open groups become visible
         #[arg(long)]
         yes: bool,
     },
@@ -63,21 +63,21 @@ pub(super) enum Action {
     /// Add all colleagues to a group, except its former members
     #[group(skip)]
     AddGroup {
-        /// Its id or name
+        /// Id or name of the group
         #[arg(value_name = None)]
         group: String,
-        /// Only members of this provider group join. A user who leaves the provider group is
-        /// removed from the chat group
+        /// Add only the members of this group at the sign-in provider. A user who leaves the
+        /// provider group is removed from the chat group
         #[arg(long, value_name = "NAME")]
         provider_group: Option<String>,
-        /// Add them even if a closed group may have forgotten its former members
+        /// Add the colleagues even if a closed group's log may not show all its former members
         #[arg(long)]
         yes: bool,
     },
     /// Stop adding colleagues to a group automatically
     #[group(skip)]
     RemoveGroup {
-        /// Its id or name
+        /// Id or name of the group
         #[arg(value_name = None)]
         group: String,
     },
@@ -155,7 +155,7 @@ async fn warn_of_open_groups(api: &AdminClient) -> anyhow::Result<()> {
 /// The kinds of users, and what each may do
 #[derive(Subcommand)]
 pub(super) enum KindAction {
-    /// List all
+    /// List all kinds
     Ls,
     /// Add or change a kind. A new kind has only the rights that you name
     #[group(skip)]
@@ -163,10 +163,11 @@ pub(super) enum KindAction {
         /// Name of the kind
         #[arg(value_name = None)]
         kind: String,
-        /// The kinds that its users can find, write to, add and befriend; `*`: all; or `none`
+        /// Kinds whose users this kind can find, write to, add and befriend; `*` for all, or `none`
         #[arg(long, value_name = "LIST")]
         reach: Option<String>,
-        /// What its users may do: any of create, join, invite, rename and directory; or `none`
+        /// What users of this kind may do: any of create, join, invite, rename and directory; or
+        /// `none`
         #[arg(long, value_name = "LIST")]
         may: Option<String>,
     },
@@ -177,8 +178,8 @@ pub(super) enum KindAction {
         #[arg(value_name = None)]
         kind: String,
     },
-    /// Remove a kind: its users lose its rights, and keep their groups. A built-in one gets its
-    /// usual rights back
+    /// Remove a kind: its users lose its rights, and keep their groups. A built-in kind is reset to
+    /// its default rights instead
     #[group(skip)]
     Remove {
         /// Name of the kind

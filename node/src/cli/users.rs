@@ -58,18 +58,19 @@ pub(super) enum Action {
         #[arg(value_name = None)]
         search: Option<String>,
     },
-    /// Show a person, who they are at providers, and their devices
+    /// Show a person, their identities at sign-in providers, and their devices
     #[group(skip)]
     Show {
         #[arg(value_name = None, help = PERSON_HELP)]
         person: String,
     },
-    /// End all access of a person, and pause their keys, hooks and bots. Their messages stay
+    /// Revoke all access of a person, and pause their API keys, hooks and bots. The person's
+    /// messages stay
     #[group(skip)]
     Disable {
         #[arg(value_name = None, help = PERSON_HELP)]
         person: String,
-        /// Why, for the audit log
+        /// The reason, for the audit log
         #[arg(long, value_name = None)]
         reason: Option<String>,
         #[arg(long, help = adopt::HELP)]
@@ -80,7 +81,7 @@ pub(super) enum Action {
     Enable {
         #[arg(value_name = None, help = PERSON_HELP)]
         person: String,
-        /// Why, for the audit log
+        /// The reason, for the audit log
         #[arg(long, value_name = None)]
         reason: Option<String>,
     },
@@ -98,7 +99,7 @@ pub(super) enum Action {
     Kind {
         #[arg(value_name = None, help = PERSON_HELP)]
         person: String,
-        /// One of `folkmoot kind ls`; '' for the default kind
+        /// A kind from `folkmoot kind ls`; '' for the default kind
         #[arg(value_name = None)]
         kind: String,
         /// The access ends after this time, such as 30d [default: never]

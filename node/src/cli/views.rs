@@ -60,7 +60,7 @@ pub(super) enum TokenAction {
         #[arg(long, value_name = None, default_value = "3600")]
         #[arg(value_parser = clap::value_parser!(u64).range(1..=limits::JOIN_TOKEN_TTL.as_secs()))]
         seconds: Option<u64>,
-        /// Region that the new node must have; it may be a new one [default: any]
+        /// Region that the new node must join; the region need not exist yet [default: any]
         #[arg(long, value_name = None, default_value = "")]
         region: String,
     },

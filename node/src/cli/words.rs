@@ -50,7 +50,7 @@ const MATCHES: &[Column<WordMatch>] = &[
 /// Word lists, which refuse or report messages
 #[derive(Subcommand)]
 pub(super) enum Action {
-    /// List all, and how often each has matched
+    /// List all word lists, and how often each has matched
     Ls,
     /// Show a list with its words
     #[group(skip)]
@@ -95,7 +95,7 @@ pub(super) struct SetFlags {
     /// Take the words from a text or CSV file
     #[arg(long, value_name = None, conflicts_with = "words")]
     file: Option<String>,
-    /// The column of the file: its title, its number, or `all`
+    /// CSV column to read: a column title, a column number, or `all`
     #[arg(long, value_name = None, requires = "file")]
     column: Option<String>,
     /// The encoding of a file that is not Unicode, such as windows-1252
@@ -230,11 +230,11 @@ async fn test(api: &AdminClient, text: String, group: Option<String>) -> anyhow:
     }
 }
 
-/// Show or set for how long new people have smaller limits
+/// Show or set how long stricter rate limits apply to new users
 #[derive(Args)]
 #[group(skip)]
 pub(super) struct NewPeopleFlags {
-    /// Number of hours, at most 720; 0 turns the smaller limits off
+    /// Number of hours, at most 720; 0 turns the stricter limits off
     #[arg(long, value_name = None)]
     hours: Option<u32>,
 }

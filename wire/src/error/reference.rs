@@ -14,16 +14,19 @@ const SECTIONS: [&str; 6] = [
 ];
 
 const INTRODUCTION: &str = "\
-The [protocol](../protocol.md), the [HTTP API](http-api.md) and the [admin API](admin-api.md) share \
-these codes. A code never changes its number or its meaning, and it is no HTTP status. An error has \
-`code`, `name`, `message`, `temporary` and `retry_after_ms`. Programs act on `code` or `name`: \
-`message` is for people, and often has details of the case. If an error is *temporary*, the same \
-request may succeed later. `retry_after_ms`, in the messages `retry_after`, says when; 0 leaves that \
-to the client.";
+The [protocol](../protocol.md), the [HTTP API](http-api.md) and the [admin API](admin-api.md) \
+share these codes. A code never changes its number or its meaning, and it is not an HTTP status. \
+An error has `code`, `name`, `message`, `temporary` and `retry_after_ms`. Programs act on `code` \
+or `name`: `message` is for people, and often has details of the case. If an error is *temporary*, \
+the same request may succeed later. `retry_after_ms` (called `retry_after` below) is the delay \
+before a retry; with 0, the client chooses the delay.\n\nAn *entry* is an item in a group's log, \
+such as a message. A group's *home* is the region that orders its entries. `client_msg_id` is a \
+message's idempotency key.";
 
 const REASONS: &str = "\
-In the protocol, some errors also have a `reason`, so that an application can show them in its own \
-words. `reason.name` names the case, and `reason.value` is what the message has in the place of `{}`.";
+In the protocol, some errors also have a `reason`, so that an application can show the error in \
+its own words. `reason.name` identifies the case, and `reason.value` is the value that replaces \
+`{}` in the message.";
 
 #[test]
 fn the_reference_page_is_current() {

@@ -14,9 +14,11 @@ fn the_reference_page_is_current() {
     let mut page = Page::new("Metrics", &sources);
     let bounds = Durations::BOUNDS_MS.map(|ms| (ms as f64 / 1_000.0).to_string());
     page.text(&format!(
-        "`GET /metrics` on the admin port, or at the address `metrics`, returns these as Prometheus \
-         text. The labels of a metric follow the word *by*. No label names a user or a group. The \
-         buckets of the histograms end at {} seconds.",
+        "`GET /metrics` on the admin port, or at the address in the configuration key `metrics`, \
+         returns these metrics as Prometheus text. The labels of a metric follow the word *by*. No \
+         label identifies a user or a group. A *shard* is a partition of a region's groups. Its \
+         *voters* replicate it with Raft; its *followers* keep copies without voting. The buckets \
+         of the histograms end at {} seconds.",
         bounds.join(", ")
     ));
     for (title, metrics) in SECTIONS {

@@ -49,13 +49,12 @@ pub const KEYS: &[Key] = &[
     key(
         "site",
         "",
-        "building or zone of this node within its region, at most 64 bytes; the voters of a shard take different sites",
+        "building or zone of this node within its region, at most 64 bytes; a shard's voters are placed in different sites",
     ),
     key(
         "url",
         "",
-        "address at which people open the app, such as `https://chat.example.org`: turns accounts on, and \
-         lets a new node without `join`, `advertise` and `advertise_gossip` create a cluster, which waits for its first owner; unless `listen` is set, the node listens on its port",
+        "address at which people open the app, such as `https://chat.example.org`; setting it turns accounts on. If `join`, `advertise` and `advertise_gossip` are unset, a new node creates a cluster, which waits for its first owner. If `listen` is unset, the node listens on this URL's port",
     ),
     key(
         "listen",
@@ -67,7 +66,11 @@ pub const KEYS: &[Key] = &[
         "",
         "number of UDP sockets on the port of `listen`, 1 to 16; only Linux uses more than one; default: one for each 8 cores",
     ),
-    key("gossip", "127.0.0.1:7444", "address for gossip (UDP)"),
+    key(
+        "gossip",
+        "127.0.0.1:7444",
+        "address for gossip (UDP), by which nodes detect failed nodes",
+    ),
     key("swim", "wan", "gossip timing: `wan` or `lan`"),
     key(
         "admin",
@@ -77,31 +80,28 @@ pub const KEYS: &[Key] = &[
     key(
         "admin_login",
         "",
-        "`on`: the admin API demands the key in the data folder, except for health, metrics and reading \
-         the status, nodes, regions and shards; `off` works on loopback only; the Debian package sets `on`; \
-         default: `on`, except in a development cluster without `url` and `jwt_secret` whose `admin` is on loopback",
+        "`on`: admin API requests need the key that is stored in the data folder. Reading health, metrics, status, nodes, regions and shards needs no key. `off` works on loopback only. The Debian package sets `on`; default: `on`; `off` in a development cluster if `admin` is on loopback and neither `url` nor `jwt_secret` is set",
     ),
     key(
         "metrics",
         "",
-        "further address that serves only `/metrics`, `/livez` and `/readyz` (HTTP), such as `10.0.0.5:7446`",
+        "additional address that serves only `/metrics`, `/livez` and `/readyz` (HTTP), such as `10.0.0.5:7446`",
     ),
     key(
         "local_http",
         "127.0.0.1:7080",
-        "loopback address for clients on this machine (HTTP), or `off`; unless it is set, another \
-         port if this one is in use",
+        "loopback address for clients on this machine (HTTP), or `off`; if this key is unset and the default port is in use, the node picks another port",
     ),
     key(
         "advertise",
         "",
-        "host and port at which others reach `listen`; default: the same",
+        "host and port at which others reach `listen`; default: `listen`",
     ),
     key(
         "advertise_gossip",
         "",
-        "host and port at which others reach `gossip`; default: the same, or the host of `advertise` if \
-         `gossip` listens on all addresses",
+        "host and port at which others reach `gossip`; default: `gossip`, with the host of \
+         `advertise` if `gossip` listens on all addresses",
     ),
     key(
         "outgoing_networks",
@@ -111,7 +111,7 @@ pub const KEYS: &[Key] = &[
     key(
         "location",
         "",
-        "latitude and longitude of this node in degrees, such as `50.11,8.68`: clients find the nearest node with it",
+        "latitude and longitude of this node in degrees, such as `50.11,8.68`: used to find each client's nearest node",
     ),
     key(
         "dns",
@@ -121,71 +121,68 @@ pub const KEYS: &[Key] = &[
     key(
         "dns_zone",
         "",
-        "name that leads clients to their nearest node, such as `chat.example.org`",
+        "DNS name that resolves to each client's nearest node, such as `chat.example.org`",
     ),
     key(
         "dns_acme_alias",
         "",
-        "name outside `dns_zone` that has the TXT records for certificates: `_acme-challenge` in the zone leads there",
+        "DNS name outside `dns_zone` where you publish the TXT records of ACME challenges; `_acme-challenge` in the zone is an alias for this name",
     ),
     path(
         "location_database",
         "",
-        "MaxMind database of the kind City, which tells where clients are; a new file counts within a minute",
+        "MaxMind City database for locating clients; the node loads a changed file within a minute",
     ),
     key(
         "join",
         "",
-        "hosts and ports of cluster nodes to join through, or to find them at new addresses, separated by commas",
+        "hosts and ports of cluster nodes to join through, separated by commas; a node that has joined uses the list to find nodes whose addresses have changed",
     ),
     secret("token", "join token from `folkmoot token create`"),
     secret(
         "join_secret",
-        "lasting secret of at least 32 characters with which new nodes join instead of a token; set it on them and on the nodes in `join`",
+        "reusable secret of at least 32 characters that replaces join tokens; set it on the new nodes and on the nodes in `join`",
     ),
     key(
         "development",
         "loopback",
-        "where a new node without `join` may create a development cluster: `loopback`, or `anywhere`; \
-         never if `advertise`, `advertise_gossip` or `certificate` is set, or with a TOML file that lacks \
-         this key; only on loopback if `jwt_secret` or a public key for tokens is set; \
-         with `loopback`, such a cluster also refuses requests that come through a proxy",
+        "where a new node without `join` may create a development cluster: `loopback` or `anywhere`. The node creates none if `advertise`, `advertise_gossip` or `certificate` is set, or if its TOML file lacks this key. If `jwt_secret` or a public key for tokens is set, the node must listen on loopback. With `loopback`, a development cluster refuses requests that come through a proxy",
     ),
     secret(
         "development_api_key",
-        "API key with all scopes for the tests of an application: `fmk_` and at least 32 more characters; \
-         only a development cluster starts with it",
+        "API key with all scopes for the tests of an application: `fmk_` and at least 32 more \
+         characters; with this key set, a node starts only in a development cluster",
     ),
     key(
         "sessions",
         "",
-        "sessions of clients that this node takes; 0: none; default: as many as fit into half of its memory, at least 100000",
+        "maximum number of client sessions on this node; 0: no clients; default: as many as fit into half of the node's memory, at least 100000",
     ),
     key(
         "leave_seconds",
         "",
-        "time over which a stopping node moves its clients to other nodes, at most 3600; default: a second for each 1000 sessions, at most 45",
+        "seconds over which a stopping node moves its clients to other nodes, at most 3600; default: a second for each 1000 sessions, at most 45",
     ),
     key(
         "votes",
         "on",
-        "`off`: this node only serves clients, and never gets a shard; needs `s3_bucket`; fixed when it joins",
+        "`off`: this node only serves clients, and never gets a shard; needs `s3_bucket`; cannot change after the node has joined",
     ),
     key(
         "temporary",
         "off",
-        "`on`: this node leaves the cluster and deletes its data when it stops; needs `votes = off`; fixed when it joins",
+        "`on`: this node leaves the cluster and deletes its data when it stops; needs `votes = off`; cannot change after the node has joined",
     ),
     key(
         "follow",
         "active",
-        "groups of which this node keeps a full copy: `active` (its clients have them open) or `full` (all)",
+        "groups of which this node keeps a full copy: `active` (groups that its clients have open) or `full` (all groups)",
     ),
     key(
         "memory_abroad_mb",
         "1000",
-        "memory for copies of groups from another jurisdiction, in MB; when it is full, clients \
-         cannot open more of these groups at this node",
+        "memory, in MB, for groups from another jurisdiction (data residency zone); when this \
+         memory is full, clients cannot open more of these groups at this node",
     ),
     key(
         "shards",
@@ -196,11 +193,10 @@ pub const KEYS: &[Key] = &[
     key(
         "survival_goal",
         "",
-        "loss that the region's shards survive: `node`, `region`, or `topology`, which means `node` \
-         once the region has three nodes, else `region` once the cluster has three regions, else \
-         three voters over both regions once the cluster has three nodes; applies \
-         only when this node is the first of its region; default: `topology`, or `node` if `voters` \
-         is set",
+        "failure that the region's shards must survive: `node`, `region`, or `topology`, which \
+         depends on the numbers of nodes and regions (see `folkmoot help region goal`); applies \
+         only when this node is the first of its region; default: `topology`, or `node` if \
+         `voters` is set",
     ),
     key(
         "voters",
@@ -211,46 +207,48 @@ pub const KEYS: &[Key] = &[
     key(
         "replace_after",
         "300",
-        "seconds until the cluster replaces an unreachable voter, if there is a free node; the value of the node \
-         that leads the meta shard counts",
+        "seconds until the cluster replaces an unreachable voter, if there is a free node; the cluster uses the value on the leader of the meta shard (the Raft group for cluster settings)",
     ),
     key(
         "authority_lease",
         "86400",
-        "seconds without contact to a group's home after which this node stops serving the group; allow \
-         minutes at least, because every eight unreachable shards delay the renewals of all others by 5 seconds",
+        "seconds for which this node keeps serving a group after losing contact with the group's home region. Set at least several minutes: every eight unreachable shards delay the lease renewals of the other shards by 5 seconds",
     ),
     key(
         "reserve_mb",
         "",
-        "free disk space, in MB, below which this node is short of space; a shard refuses new messages \
-         and groups unless most of its voters have room; 0: none; default: 5% of the disk, 1 to 20 GB, at most a quarter",
+        "free disk space, in MB, below which this node is short of space; a shard refuses new \
+         messages and groups unless a majority of its voters has enough space; 0: no reserve; \
+         default: 5% of the disk, kept between 1 and 20 GB, but at most a quarter of the disk",
     ),
     key(
         "search",
         "on",
-        "`off`: this node keeps no search index, and asks other nodes for its clients",
+        "`off`: this node keeps no search index, and forwards its clients' searches to other nodes",
     ),
     key(
         "purge_every",
         "86400",
-        "seconds between two removals of recalled, expired and deleted texts from this node's files, and at \
-         least between two purges after erasures",
+        "seconds between purges, which remove recalled, expired and deleted texts from this node's files; also the minimum interval between the purges that follow erasures of users",
     ),
     key(
         "follow_people",
         "off",
         "`on`: groups that this node leads move to the region where most of their recent senders are",
     ),
-    key("issuer", "folkmoot", "issuer that client tokens must name"),
+    key(
+        "issuer",
+        "folkmoot",
+        "required `iss` claim of client tokens",
+    ),
     key(
         "audience",
         "folkmoot",
-        "audience that client tokens must name",
+        "required `aud` claim of client tokens",
     ),
     secret(
         "jwt_secret",
-        "HS256 secret for client tokens, of at least 32 bytes; default: the cluster's own",
+        "HS256 secret for client tokens, of at least 32 bytes; default: the cluster's own secret",
     ),
     secret(
         "jwt_old_secret",
@@ -284,35 +282,37 @@ pub const KEYS: &[Key] = &[
     key(
         "acme",
         "https://acme-v02.api.letsencrypt.org/directory",
-        "directory of the authority from which the node orders the certificate for `url`, which accepts its terms; or `off`",
+        "ACME directory of the authority from which the node orders the certificate for `url`, or `off`. By ordering, you accept the authority's terms",
     ),
     path(
         "acme_ca",
         "",
-        "PEM file with the CA by which the node trusts a private `acme` directory",
+        "PEM file with the CA certificate that verifies a private `acme` server",
     ),
     key(
         "acme_email",
         "",
-        "contact address of a new account at `acme`, which some authorities demand",
+        "e-mail address for a new ACME account; some authorities require one",
     ),
     key(
         "acme_eab_kid",
         "",
         "key id of the external account binding, if the authority in `acme` demands one",
     ),
-    secret("acme_eab_key", "HMAC key of that binding, in base64url"),
+    secret(
+        "acme_eab_key",
+        "HMAC key of the external account binding, in base64url",
+    ),
     key("app", "on", "`off`: the node does not serve the chat app"),
     key(
         "console",
         "on",
-        "`off`: the node does not serve the console; or a host name that serves only the console",
+        "`off`: the node does not serve the admin console. A host name: the node serves only the console under that name",
     ),
     path(
         "web_files",
         "",
-        "folder with `app/` and `console/`, such as `web/dist`, which the node serves instead of its own \
-         pages; it reads them at each request, so a new build needs no restart",
+        "folder with `app/` and `console/`, such as `web/dist`, which the node serves instead of its built-in pages; the node reads the files at each request, so a new build needs no restart",
     ),
     key(
         "app_title",
@@ -327,7 +327,7 @@ pub const KEYS: &[Key] = &[
     key(
         "invite_accounts",
         "operators",
-        "who makes links that create accounts: `operators` (and owners), or `admins` of any group",
+        "who may create invitation links for new accounts: `operators` (and owners), or `admins` of any group",
     ),
     key(
         "proxies",
@@ -337,8 +337,7 @@ pub const KEYS: &[Key] = &[
     key(
         "sign_in_by_name",
         "",
-        "where the app signs in any user without a password: `off`, `loopback` (at `local_http`, with the \
-         key in the printed link), or `anywhere` (for everybody); default: `loopback` in a development cluster without `login_url`, else `off`",
+        "where people can sign in as any user without a password: `off`, `loopback` (at `local_http`, through the link that the node prints), or `anywhere` (for everybody); default: `loopback` in a development cluster without `login_url`, else `off`",
     ),
     key(
         "log",
@@ -354,7 +353,7 @@ pub const KEYS: &[Key] = &[
     key(
         "traces_one_in",
         "1000",
-        "one in this many messages has a trace; set the same on all nodes",
+        "one in this many messages is traced; set the same value on all nodes",
     ),
     key(
         "sends_per_second",
@@ -379,12 +378,12 @@ pub const KEYS: &[Key] = &[
     key(
         "adds_daily",
         "1000",
-        "how often a user may add strangers to groups through this node in a day",
+        "how often a user may add non-friends to groups through this node in a day",
     ),
     key(
         "added_daily",
         "20",
-        "how often strangers may add one user to groups through this node in a day",
+        "how often one user may be added to groups by non-friends through this node in a day",
     ),
     key(
         "lookups_daily",
@@ -404,7 +403,7 @@ pub const KEYS: &[Key] = &[
     key(
         "api_requests_per_second",
         "5000",
-        "requests per second that a key may send to the HTTP API of this node, on average; five times as many at once",
+        "requests per second that a key may send to the HTTP API of this node, on average; a burst may be five times this number",
     ),
     key(
         "api_batch_users",
@@ -434,7 +433,7 @@ pub const KEYS: &[Key] = &[
     key(
         "stream_pause_seconds",
         "3600",
-        "how long a request of the HTTP API that streams a message may send no text",
+        "longest pause, in seconds, in a message that is streamed through the HTTP API",
     ),
     key(
         "find_users",
@@ -449,17 +448,17 @@ pub const KEYS: &[Key] = &[
     key(
         "named_members",
         "10",
-        "a list of conversations names the members of a group with up to this many; from 2 to 100",
+        "conversation lists include the members of groups that have at most this many members; from 2 to 100",
     ),
     key(
         "encryption",
         "offer",
-        "end-to-end encryption of new conversations: `offer`, `direct` (apps preselect it for direct chats) or `off`",
+        "end-to-end encryption of new conversations: `offer` (users can choose it), `direct` (apps also preselect it for direct chats) or `off`",
     ),
     key(
         "calls",
         "on",
-        "`off`: this node's users cannot start or join calls, and it forwards none",
+        "`off`: this node's users cannot start or join calls, and the node forwards no calls",
     ),
     key(
         "calls_address",
@@ -469,7 +468,7 @@ pub const KEYS: &[Key] = &[
     key(
         "calls_relay",
         "",
-        "host and port at which people reach the TCP port of `listen` of this node alone, for calls without UDP. The node's certificate must have that name; default: `advertise`",
+        "host and port for calls without UDP. The address must lead to the TCP port of `listen` on this node only, and the node's certificate must cover the host name; default: `advertise`",
     ),
     key(
         "calls_mbit",
@@ -479,12 +478,12 @@ pub const KEYS: &[Key] = &[
     key(
         "link_previews",
         "on",
-        "`off`: this node reads no pages for the previews of links that its users send",
+        "`off`: this node fetches no previews for links that its users send",
     ),
     key(
         "preview_networks",
         "",
-        "private networks whose pages get link previews; every user can read their titles, descriptions and pictures",
+        "private networks whose pages get link previews; every user can then read the titles, descriptions and pictures of these pages",
     ),
     path(
         "media",
@@ -499,12 +498,12 @@ pub const KEYS: &[Key] = &[
     key(
         "media_daily_mb",
         "10000",
-        "MB that a user may upload through this node in a day; a restart forgets it",
+        "MB that a user may upload through this node in a day; a restart resets the count",
     ),
     key(
         "media_url",
         "",
-        "address of a CDN for files, whose origin is the nodes",
+        "URL of a CDN that fetches uploaded files from the nodes",
     ),
     key(
         "media_cache_mb",
@@ -514,17 +513,17 @@ pub const KEYS: &[Key] = &[
     key(
         "s3_bucket",
         "",
-        "bucket in S3 for uploaded files, instead of the folder, and for the archive",
+        "S3 bucket for uploaded files (instead of the folder `media`) and for archived messages",
     ),
     key(
         "s3_endpoint",
         "",
-        "URL of the S3 server; default: that of AWS for `s3_region`",
+        "URL of the S3 server; default: the AWS endpoint for `s3_region`",
     ),
     key(
         "s3_addressing",
         "path",
-        "`host`: addresses have the bucket before the host, as Alibaba Cloud OSS demands",
+        "`host`: the bucket's name is part of the host name, as Alibaba Cloud OSS demands",
     ),
     key(
         "s3_checksums",
@@ -542,7 +541,7 @@ pub const KEYS: &[Key] = &[
     key(
         "opening_balance",
         "10000",
-        "play money for red packets in the account of each new user, in cents",
+        "play money, in cents, that each new user gets for red packets (gifts of money)",
     ),
     key(
         "ledger_url",
@@ -562,7 +561,7 @@ pub const KEYS: &[Key] = &[
     key(
         "push_networks",
         "",
-        "private networks with push services for browsers; every user can make nodes send requests to addresses in them",
+        "private networks in which nodes may call Web Push services; every user can then make nodes send requests into these networks",
     ),
     secret(
         "apns_key",
@@ -573,7 +572,7 @@ pub const KEYS: &[Key] = &[
     key(
         "apns_app",
         "",
-        "bundle ids of your apps, separated by commas; the first is for devices that name none",
+        "bundle ids of your apps, separated by commas; the first applies to devices that register without a bundle id",
     ),
     key(
         "apns_url",
@@ -583,7 +582,7 @@ pub const KEYS: &[Key] = &[
     key(
         "apns_sandbox_url",
         "",
-        "URL of the push service for apps in development; default: Apple's, or `apns_url` if you changed that",
+        "URL of the push service for apps in development; default: Apple's sandbox, or `apns_url` if you changed that key",
     ),
     secret(
         "fcm_account",
@@ -606,7 +605,7 @@ pub const KEYS: &[Key] = &[
     key(
         "push_url",
         "",
-        "URL at which your application sends all other push notifications",
+        "URL of your own push service, for devices that the built-in services do not cover",
     ),
     secret(
         "push_secret",
@@ -615,16 +614,16 @@ pub const KEYS: &[Key] = &[
     key(
         "window_ms",
         "50",
-        "maximum time, in milliseconds, that new entries of a group wait to be sent together, at most 1000; 0 disables batching",
+        "maximum time, in milliseconds, that a group's new log entries wait to be sent as one batch, at most 1000; 0 disables batching",
     ),
     key(
         "window_entries",
         "10",
-        "entries that are sent without further waiting",
+        "a group's batch is sent early once it has this many entries",
     ),
     key(
         "window_bytes",
         "4096",
-        "bytes of entries that are sent without further waiting",
+        "a group's batch is sent early once it has this many bytes",
     ),
 ];

@@ -28,38 +28,40 @@ const SECTIONS: &[(&str, &str)] = &[
 
 const INTRODUCTION: &str = "\
 A key has the same name in each [layer of the configuration](../operating/configuration.md): \
-`log_format` in the TOML file, `FOLKMOOT_LOG_FORMAT` in the environment, and `--log-format` as a flag \
-of `folkmoot start`, `init` and `restore`. A *secret* is never shown. To read it from a file, add \
-`_file` to its key, as in `token_file`.
+`log_format` in the TOML file, `FOLKMOOT_LOG_FORMAT` in the environment, and `--log-format` as a \
+flag of `folkmoot start`, `init` and `restore`. A *secret* is never shown. To read a secret from a \
+file, add `_file` to its key, as in `token_file`.\n\nA *shard* is a partition of a region's \
+groups, and its *voters* are the nodes that replicate it with Raft. The [glossary](../glossary.md) \
+explains other terms.
 
-`folkmoot config set` sets a key for all nodes if it has an entry under *shared*:";
+`folkmoot config set` can set a key for all nodes if the key's column *shared* is filled in:";
 
 /// Each effect with its name in the page, and its meaning.
 const EFFECTS: [(Effect, &str, [&str; 2]); 4] = [
     (
         Effect::AtOnce,
         "at once",
-        ["at once; open sessions stay", "warns"],
+        ["at once; sessions stay open", "warns"],
     ),
     (
         Effect::RequiredAtOnce,
         "at once, required",
         [
-            "at once; sessions end with the key of their token",
-            "refuses these tokens, and does not start until you override it there",
+            "at once; removing a key ends the sessions whose tokens it verified",
+            "refuses the affected tokens, and does not start until you override the value on that node",
         ],
     ),
     (
         Effect::AtStart,
         "next start",
-        ["from the next start", "warns, and starts without it"],
+        ["from the next start", "warns, and starts without the value"],
     ),
     (
         Effect::RequiredAtStart,
         "next start, required",
         [
             "from the next start",
-            "does not start until you override it there",
+            "does not start until you override the value on that node",
         ],
     ),
 ];
@@ -73,7 +75,11 @@ fn the_reference_page_is_current() {
     let mut page = Page::new("Configuration keys", &sources);
     page.text(INTRODUCTION);
     page.table(
-        ["shared", "the value holds", "a node that cannot use it"],
+        [
+            "shared",
+            "a new value applies",
+            "a node that cannot use the value",
+        ],
         EFFECTS.map(|(_, name, [holds, unusable])| [name, holds, unusable].map(str::to_owned)),
     );
     let begins_section = |key: &Key| SECTIONS.iter().any(|(first, _)| *first == key.name);
