@@ -1,5 +1,7 @@
 //! Digests of a group's rows. Two digests are equal if and only if the rows are
 //! equal.
+//!
+//! A head is a group's summary record, with the seq of its last entry and the digest of its rows.
 
 use folkmoot_crdt::digest::{Fingerprint, RowSetDigest};
 use folkmoot_wire::GroupId;

@@ -31,7 +31,7 @@ pub struct SteadyClock {
 #[derive(Debug, Clone, Copy)]
 struct Step {
     size_ms: u64,
-    /// When it was first seen, by the monotonic clock.
+    /// When the step was first seen, in milliseconds of the monotonic clock.
     since_ms: u64,
 }
 

@@ -134,7 +134,8 @@ impl SwimConfig {
 /// Why an authentic packet is not a valid message.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum CodecError {
-    /// The type is named through foca, which may use another version of postcard than this crate.
+    /// Postcard failed to encode or decode a message. The error type is named through foca, which
+    /// may use another version of postcard than this crate.
     #[error("not a membership message: {0}")]
     Postcard(<PostcardCodec as Codec<Identity>>::Error),
     #[error("a message is from or about node 0, which does not exist")]

@@ -20,12 +20,13 @@ use folkmoot_wire::{GroupId, UserId, limits};
 use crate::value::decode_value;
 use crate::{Read, StoreError, Table, keys, log};
 
-/// What a candidate's time is based on. Each step can only lower the time.
+/// The source of the estimated time of a group's newest message. Each later variant is more exact,
+/// and can only lower the estimate.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Basis {
     Head,
     LastEntry,
-    /// The time is exact. Has the seq of the message.
+    /// The time is exact: it is that of the message with this seq.
     Message(u64),
 }
 

@@ -1,5 +1,7 @@
 //! Reads the log, head and rows of a group. Every error names the group and the entry or
 //! row.
+//!
+//! A head is a group's summary record, with the seq of its last entry and the digest of its rows.
 
 use folkmoot_wire::proto::{Head, Row, SealedEntry};
 use folkmoot_wire::row::{RowKey, RowKind};

@@ -27,12 +27,12 @@ const PAGE: usize = 1_024;
 /// sees both parts at the same moment.
 pub struct MemoryRegions {
     disk: Arc<dyn Store>,
-    /// Each write replaces the contents with a changed clone, so readers never wait, not even for
-    /// the deletion of a large group.
+    /// The data of the regions in memory. Each write replaces it with a changed clone, so readers
+    /// never wait, not even for the deletion of a large group.
     contents: ArcSwap<Contents>,
     /// Held while `contents` is replaced.
     turn: Mutex<()>,
-    /// Keeps snapshots out while a batch is on the disk and not yet in memory.
+    /// A lock that blocks new snapshots while a batch is written to the disk but not yet to memory.
     both: RwLock<()>,
     bytes_max: u64,
 }

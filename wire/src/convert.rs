@@ -158,8 +158,8 @@ impl proto::MemberAuthority {
 }
 
 impl proto::ListedValue {
-    /// The seq after which the user is a member. `None` if the user is not a member, or if the row
-    /// is from before apply version 16 and a request to join may have changed its seq.
+    /// The seq of the group's log at which the user joined. `None` if the user is not a member, or
+    /// if the row is from before apply version 16 and a request to join may have changed its seq.
     #[must_use]
     pub fn joined(&self) -> Option<u64> {
         match (self.listed, self.joined_seq, self.source_quiet) {

@@ -1,5 +1,8 @@
 //! Decides when entries expire. Readers, the leader and the applying of commands all use this
 //! module, so that they agree.
+//!
+//! A cut deletes expired entries from the start of a log. A head is a group's summary record, with
+//! the seq of its last entry and the digest of its rows.
 
 use folkmoot_crdt::hlc::Hlc;
 use prost::Message;

@@ -55,8 +55,8 @@ impl Hook {
         self.names(BLOCK) || self.names(USER)
     }
 
-    /// How long a message is unread before the hook hears of it, in seconds. `None` if the hook
-    /// does not get such events.
+    /// How long a message must stay unread before the hook gets an [`UNREAD`] event, in seconds.
+    /// `None` if the hook does not get such events.
     #[must_use]
     pub fn unread_after(&self) -> Option<u32> {
         self.names(UNREAD)

@@ -17,9 +17,9 @@ impl GroupValue {
             && !self.dissolved
     }
 
-    /// Whether an owner or admin can be one of the two. This is so if an application has given the
-    /// group a key, or if it has no room for a third member. Any other group with an admin is one
-    /// that its users run, and that has only two members for now.
+    /// Whether the group can be a conversation of two although one of its members is an owner or
+    /// admin. True if an application has given the group a key, or if it has no room for a third
+    /// member. Any other group with an admin is run by its users, and may grow.
     #[must_use]
     pub fn may_have_admins_as_pair(&self) -> bool {
         !self.key.is_empty() || self.member_cap == 2
@@ -38,8 +38,8 @@ impl GroupValue {
 }
 
 impl ContactValue {
-    /// The effect that tells a conversation of two whether `by`, whose contact this is, blocks
-    /// `user`.
+    /// Builds the effect that tells a conversation of two whether `by` blocks `user`. `self` is the
+    /// contact row that `by` keeps about `user`.
     #[must_use]
     pub fn block_effect(&self, by: UserId, user: UserId) -> BlockEffect {
         BlockEffect {

@@ -8,7 +8,8 @@ use crate::proto::{
 
 /// The setting that says who may use a password or a passkey: [`OWNERS`], or else everybody.
 pub const PASSWORDS: &str = "passwords";
-/// With this value of [`PASSWORDS`], all but owners must sign in at a provider.
+/// The value of the setting [`PASSWORDS`] with which everybody except owners must sign in at a
+/// provider.
 pub const OWNERS: &str = "owners";
 /// The setting with the time at which the restriction to [`OWNERS`] was last lifted, in
 /// milliseconds since 1970. The sessions that the restriction had ended stay ended.
@@ -132,8 +133,8 @@ pub fn passwords_closed_ms(state: &MetaState) -> Option<u64> {
 }
 
 /// Whether a sign-in with a password or a passkey at `at_ms`, in milliseconds since 1970, is valid.
-/// An owner's is, because somebody must be able to repair the settings of a provider. But becoming
-/// an owner does not revive a sign-in that had already ended.
+/// Owners may always use these, because somebody must be able to repair a provider's settings. But
+/// becoming an owner does not revive a sign-in that had already ended.
 #[must_use]
 pub fn admits_password(state: &MetaState, user: UserId, at_ms: u64) -> bool {
     let since_ms: u64 = setting(state, PASSWORDS_SINCE).parse().unwrap_or(0);

@@ -73,7 +73,7 @@ impl Row {
 }
 
 impl Value {
-    /// As [`Row::content`].
+    /// The content of this value, such as a `GroupValue`; `None` if it is of another kind.
     #[must_use]
     pub fn content<V: RowValue>(self) -> Option<V> {
         V::from_value(self)

@@ -117,8 +117,8 @@ pub fn check_reaction(emoji: &str) -> Result<(), Fault> {
     Err(Fault::new(Code::Invalid, detail))
 }
 
-/// The start of a streamed text that a message of `most` bytes can hold. Unless the text has a
-/// [`full_message`], this lacks only white space at its end.
+/// Returns the longest prefix of a streamed text that has at most `most` bytes and splits no
+/// character. If [`full_message`] returns `None`, only trailing white space is cut off.
 #[must_use]
 pub fn fitting(text: &str, most: usize) -> &str {
     &text[..text.floor_char_boundary(most)]

@@ -29,7 +29,7 @@ impl GroupValue {
 }
 
 impl SettingsChange {
-    /// Whether it has a setting that nodes before apply version 17 would skip.
+    /// Whether this change has a setting that nodes before apply version 17 would skip.
     #[must_use]
     pub fn has_live_settings(&self) -> bool {
         self.watchable.is_some() || self.members_send_values.is_some()

@@ -1,4 +1,6 @@
 //! Decides whether a user may connect. The edges of the user read the result in the user's row.
+//!
+//! A self group is the private group that stores one user's own data.
 
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_wire::proto::{PersonValue, SetAccess};

@@ -32,8 +32,8 @@ pub(crate) fn change(group: &mut Group, change: ChangeBots) -> Answer {
     done()
 }
 
-/// Revokes the webhooks of a user who is no longer an admin. The user knows their URLs, and could
-/// otherwise post after a ban.
+/// Revokes the webhooks that `user` created, when that user is no longer an admin. The user knows
+/// the webhooks' URLs, and could otherwise post after a ban.
 pub(super) fn end_webhooks_by(group: &mut Group, user: UserId) -> Result<(), ApplyError> {
     // Before version 15, webhooks outlast the rights of their creator. From then on, they end with
     // them.

@@ -131,7 +131,7 @@ pub(super) fn receive(group: &mut Group, notice: &PrivateNotice) -> Result<(), A
     store(group, own)
 }
 
-/// Notes that the user of this self group has seen a notice, or answered it.
+/// Records that the user of this self group has seen a notice, or has answered the notice.
 pub(crate) fn mark(group: &mut Group, mark: MarkNotice) -> Answer {
     let MarkNotice { id, answered } = mark;
     group.require_self_group()?;

@@ -1,5 +1,7 @@
 //! Moderation cases: what people have reported, and what moderators have decided. Cases are rows in
 //! a region's record of reports. The entries of that record hold the evidence.
+//!
+//! A record is a log without members. A cut deletes expired entries from the start of a log.
 
 pub(crate) mod moves;
 

@@ -5,6 +5,9 @@
 //! order in which the two users act and the effects arrive. The copy also arrives while the user
 //! is blocked; the edge hides it. When one of two friends ends the friendship, the home of the
 //! other one ends it too, so that a new friendship needs both again.
+//!
+//! A self group is the private group that stores one user's own data. An effect is a change that
+//! one group sends to another.
 
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_wire::proto::outbox_delivery::Effect;

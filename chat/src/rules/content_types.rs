@@ -1,4 +1,6 @@
 //! What a sweep, an erasure and a moderator do with each kind of thing that people make.
+//!
+//! A sweep recalls one user's messages in all their groups, or erases that user.
 
 use std::ops::RangeInclusive;
 

@@ -1,6 +1,8 @@
 //! The accounts of people who sign in at Folkmoot itself. Edges verify passwords and passkeys,
 //! which takes time. These rules check that the verified credential is still the account's current
 //! one.
+//!
+//! A self group is the private group that stores one user's own data.
 
 use bytes::Bytes;
 use folkmoot_wire::proto::change_sign_in::Change;

@@ -1,5 +1,7 @@
 //! Deletes what has expired in a group. A wrong cut would delete on all voters at once, so apply
 //! does not trust the plan of the leader: it checks each step against the state of the group.
+//!
+//! A cut deletes expired entries from the start of a log; the floor is the last deleted entry.
 
 use bytes::Bytes;
 use folkmoot_wire::archive::Part;

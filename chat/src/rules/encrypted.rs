@@ -1,6 +1,8 @@
 //! What other rules do differently in an encrypted conversation. `rekeys.rs` makes its keys.
 //!
 //! The id of a group says whether it is encrypted, so other groups read no row for any of this.
+//!
+//! A cut deletes expired entries from the start of a log; the floor is the last deleted entry.
 
 use bytes::Bytes;
 use folkmoot_wire::keys::WAITING;

@@ -1,5 +1,7 @@
 //! What a sweep does in one group: it recalls the entries of a user, and takes an erased user out of
 //! the rows. The leader finds the entries, and apply checks the author of each.
+//!
+//! A sweep recalls one user's messages in all their groups, or erases that user.
 
 use std::collections::BTreeSet;
 
@@ -118,8 +120,8 @@ pub(crate) fn recall_all(group: &mut Group, recall: RecallAll) -> Answer {
     })
 }
 
-/// The seqs to recall, whether each is a message, and whether it is from the time whose messages an
-/// erasure keeps.
+/// Returns the entries to recall, each as `(seq, is_message, is_kept)`. An edit yields the seq of
+/// its message. `is_kept` means that the entry dates from before `recall.keeps_before_ms`.
 fn targets(group: &Group, recall: &RecallAll) -> Result<BTreeSet<(u64, bool, bool)>, ApplyError> {
     let mut targets = BTreeSet::new();
     for seq in &recall.seqs {

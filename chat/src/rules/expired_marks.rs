@@ -1,6 +1,9 @@
 //! Keeps expired messages hidden when retention changes. Readers hide a message long before a cut
 //! deletes it, and a hold stops all cuts. So the group's row has a mark that says how far the log
 //! was hidden when the retention period changed.
+//!
+//! A cut deletes expired entries from the start of a log. A hold is a legal hold. A sweep recalls
+//! one user's messages in all their groups, or erases that user.
 
 use folkmoot_wire::expiry::{self, Period};
 use folkmoot_wire::proto::{ExpiredMark, GroupValue, RetentionLimits};
@@ -77,8 +80,8 @@ pub(super) fn before_import(
     Ok(store(group, value, mark)?)
 }
 
-/// Keeps an expired, dissolved group hidden. Its expiry counts from its last entry, and a sweep is
-/// about to append entries.
+/// Stores the mark of an expired, dissolved group before a sweep appends recalls to its log. The
+/// group's expiry counts from its last entry, so the recalls would otherwise make it visible again.
 pub(super) fn before_sweep(
     group: &mut Group,
     limits: Option<RetentionLimits>,

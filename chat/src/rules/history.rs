@@ -66,7 +66,8 @@ pub(crate) fn add(group: &mut Group, history: AddHistory) -> Answer {
     done()
 }
 
-/// Refuses the groups that take no history: records, self groups and encrypted conversations.
+/// Refuses an import into a record (a log without members), a self group or an encrypted
+/// conversation.
 pub(super) fn require_plain_conversation(group: &Group) -> Checked<()> {
     if group.id().is_record() || group.id().class() == Class::SelfGroup {
         return Err(Code::NotFound.into());

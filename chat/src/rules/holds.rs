@@ -1,6 +1,9 @@
 //! Recalls under a legal hold. A shard does not know the holds, so each recall command carries
 //! them. Apply decides whether a hold covers the message, and whether the proposer's copy includes
 //! all its edits. Held notes and stickers are not copied: they cannot be deleted.
+//!
+//! A legal hold is an operator's order to preserve the content of some groups or people. A held
+//! message is copied before a recall erases its text.
 
 use bytes::Bytes;
 use folkmoot_storage::{Read, StoreError, log};

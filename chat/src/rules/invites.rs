@@ -247,8 +247,8 @@ fn put_after_ending(
     group.put(RowKey::Invites, remaining)
 }
 
-/// Tells the invited user until when an invitation is valid; 0 means that it has ended. Does
-/// nothing for a link.
+/// Sends a personal invitation to the invited user's self group. `until_ms` is its expiry time, in
+/// milliseconds since 1970; 0 withdraws it. Does nothing for an invitation link.
 fn send(group: &mut Group, value: &GroupValue, change: u64, invite: &Invite, until_ms: u64) {
     let Ok(user) = UserId::from_slice(&invite.user) else {
         return;

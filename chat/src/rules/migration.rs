@@ -93,7 +93,8 @@ impl Plan {
         }
     }
 
-    /// Finds the message to which the `field` of a new one refers. Without a `key`, its seqs are 0.
+    /// Returns the `SourceId` row of the earlier message `key`, to which a new message refers in
+    /// `field`. Refuses an unknown `key`. Without a `key`, returns a row whose seqs are 0.
     fn linked(&self, group: &mut Group, field: &str, key: Option<u64>) -> Checked<SourceIdValue> {
         let Some(key) = key else {
             return Ok(SourceIdValue::default());

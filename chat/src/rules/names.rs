@@ -4,6 +4,8 @@
 //! follows the name; the member has chosen any other nick. This needs no mark in the member's row,
 //! so it also holds for the rows of earlier releases. The change appends no entry, so nothing is
 //! unread, and neither devices nor hooks are notified.
+//!
+//! A self group is the private group that stores one user's own data.
 
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_wire::limits::names::{FORMER, GROUPS, LATE_JOIN_MS};
@@ -55,8 +57,8 @@ pub(super) fn merge_person(
     Ok(())
 }
 
-/// The value of `ListedEffect.nick_hash`. The effect has no nick, because it can stay in the outbox
-/// until after an erasure's purge.
+/// Hashes a nick for `ListedEffect.nick_hash`. That effect must not carry the nick itself, because
+/// the effect can stay in the outbox until after an erased user's data is purged.
 pub(super) fn nick_hash(nick: &str) -> u32 {
     let [a, b, c, d, ..] = *blake3::hash(nick.as_bytes()).as_bytes();
     u32::from_le_bytes([a, b, c, d])

@@ -23,8 +23,8 @@ pub(crate) fn depends_on(kind: Kind) -> bool {
     )
 }
 
-/// Makes the group a conversation of two, or ends that. Call it after a change of the members,
-/// their roles or the settings.
+/// Recomputes whether the group is a conversation of two, and stores the result. Call this after a
+/// change of the members, their roles or the settings.
 pub(crate) fn update(group: &mut Group) -> Result<(), ApplyError> {
     // Before version 18, a block holds only in direct groups. From then on, it holds here too.
     if !group.supports(version::APPLY_18) {
@@ -72,8 +72,8 @@ pub(crate) fn list_again(group: &mut Group) -> Result<(), ApplyError> {
     Ok(())
 }
 
-/// Stores a block before the two users join, so that it holds from the first message on. Its effect
-/// would arrive a moment later.
+/// Stores one user's block of another before the two join this group, so that the block applies
+/// from the first message on. The effect from the blocker's self group would arrive too late.
 pub(crate) fn copy_block(group: &mut Group, block: BlockEffect) -> Answer {
     group.require_existence()?;
     receive_block(group, &block)?;

@@ -214,7 +214,7 @@ pub(super) fn set_join_refusal(
     put(group, about, own)
 }
 
-/// Whether a row is new and the self group is too full to store it.
+/// Whether the row `own` cannot be stored, because it is new and the self group is full.
 fn has_no_room(group: &mut Group, own: &OwnValue) -> Result<bool, ApplyError> {
     Ok(*own == OwnValue::default() && group.is_full()?)
 }

@@ -108,7 +108,8 @@ fn update_devices(
     group.put(RowKey::Push, value)
 }
 
-/// Returns the devices, with `change.creator` set on each that has neither a creator nor a session.
+/// Returns the devices in `before`, with `change.creator` as the creator of each device that has
+/// neither a creator nor a session.
 fn with_creator(before: &[PushDevice], change: &ChangePush) -> Vec<PushDevice> {
     let mut devices = before.to_vec();
     for held in &mut devices {

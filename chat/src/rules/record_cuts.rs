@@ -1,5 +1,8 @@
 //! Deletes old evidence together with its cases. The operator's retention limits do not apply to
 //! either.
+//!
+//! The evidence is in a region's record of reports, a log without members. A cut deletes expired
+//! entries from the start of a log.
 
 use bytes::Bytes;
 use folkmoot_wire::Code;

@@ -1,6 +1,8 @@
 //! Automatic reports by word lists and by the moderation webhook (the check). A report is stored as
 //! a task in the same write as its message, so no crash, recall or full queue can separate the two.
 //! The leader of the shard opens the case.
+//!
+//! A case collects the reports about one subject, with their evidence, for moderators.
 
 use folkmoot_wire::proto::{CaseId, Outcome, RuleReport, SettleFiles, StoredDue, outcome};
 use folkmoot_wire::{Code, Fault, limits};

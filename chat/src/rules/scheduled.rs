@@ -74,7 +74,7 @@ fn check_room(value: &ScheduledValue, message: &ScheduledMessage) -> Checked<()>
     Ok(())
 }
 
-/// Gives a message another time, or cancels it.
+/// Moves a scheduled message to another time, or cancels the message.
 pub(crate) fn reschedule(group: &mut Group, change: MoveScheduled) -> Answer {
     let user = UserId::from_slice(&change.user).map_err(invalid)?;
     group.active_member(user)?;
@@ -92,7 +92,7 @@ pub(crate) fn reschedule(group: &mut Group, change: MoveScheduled) -> Answer {
     done()
 }
 
-/// Cancels all messages of a user.
+/// Cancels all scheduled messages of a user in this group.
 pub(super) fn cancel_all(group: &mut Group, user: UserId) -> Result<(), ApplyError> {
     let mut value: ScheduledValue = group.row_or_default(RowKey::Scheduled(user))?;
     if value.messages.is_empty() {

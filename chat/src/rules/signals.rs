@@ -1,5 +1,7 @@
 //! Who may send signals. Voters never apply a signal, so the edge checks this against its nearest
 //! replica of the rows.
+//!
+//! A signal is a short-lived value or count that is sent to a group's viewers and never stored.
 
 use folkmoot_crdt::hlc::Hlc;
 use folkmoot_wire::proto::{GroupValue, MemberAuthority, MemberSelf, MemberStatus};

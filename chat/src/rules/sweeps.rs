@@ -81,7 +81,7 @@ fn widened(last: &SweepValue, since_ms: u64) -> u64 {
 }
 
 /// Starts an erasure, and disables the user for ever. Deletes nothing yet, because only the leader
-/// knows the holds. After an erasure that has kept the user's messages, it removes them.
+/// knows the legal holds. If an earlier erasure kept the user's messages, they are now removed too.
 pub(crate) fn erase_user(group: &mut Group, erase: EraseUser) -> Answer {
     begin_erasure(group, erase, false)
 }

@@ -5,6 +5,8 @@
 //! a row with the threads that they follow, and a read position for each. Nodes count the replies
 //! after these positions when a client asks, so a reply changes no row of the followers who only
 //! read it.
+//!
+//! A cut deletes expired entries from the start of a log; the floor is the last deleted entry.
 
 mod edits;
 mod mentions;
@@ -131,8 +133,8 @@ fn make_followers(
     note_last_reply(group, root.seq, reply.seq)
 }
 
-/// Records a thread's last reply, from which [`make_room`] tells who has read the thread. With many
-/// followers it records 0 (unknown), because the row is then too large to write with each reply.
+/// Records the seq of a thread's last reply, from which [`make_room`] infers who has read the
+/// thread. With many followers, records 0 (unknown): the row is then too large to write per reply.
 fn note_last_reply(group: &mut Group, root: u64, seq: u64) -> Result<(), ApplyError> {
     let mut row: FollowersValue = group.row_or_default(RowKey::Followers(root))?;
     let last_reply = if row.users.len() <= FEW_FOLLOWERS {

@@ -1,5 +1,7 @@
 //! Disappearing messages. Each has a row with the time at which its timer ends. Then a recall
 //! without a sender erases it, so replicas, devices and hooks treat it like any recalled message.
+//!
+//! A cut deletes expired entries from the start of a log; the floor is the last deleted entry.
 
 use bytes::Bytes;
 use folkmoot_wire::entry::{APPEND_EXPIRING, APPEND_POLL, APPEND_SETTINGS};

@@ -93,8 +93,9 @@ pub fn hash_name(op: &mut Op) -> Result<(), Fault> {
     Ok(())
 }
 
-/// Reads what [`hash_name`] has made. Before version 18 it is refused, and the proposer tries again:
-/// the shard's leader raises the version soon after the cluster's.
+/// Parses a name that [`hash_name`] has hashed into its directory slot and its key in that slot.
+/// Before apply version 18, refuses with `unavailable`, and the proposer retries: the shard's
+/// leader raises the shard's version soon after the cluster's.
 fn hashed_place(state: &State, hashed_name: &[u8]) -> Result<(u16, [u8; 16]), Fault> {
     if !state.supports(version::APPLY_18) {
         return Err(Fault::new(Code::Unavailable, TOO_NEW));

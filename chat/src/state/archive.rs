@@ -1,5 +1,7 @@
 //! What apply knows about archived entries. Apply has only the rows that describe them, and never
 //! reads the bucket.
+//!
+//! A part is a run of consecutive entries that is archived as one object.
 
 use bytes::Bytes;
 use folkmoot_wire::archive::{NEEDS_HEADERS, Part};
@@ -12,7 +14,8 @@ use prost::Message;
 use super::group::Group;
 use crate::answer::{ApplyError, Checked};
 
-/// What an archived message and its edits lose.
+/// The content to remove from an archived message and its edits: the text, the sender's nick, or
+/// both.
 #[derive(Debug, Clone, Copy)]
 pub(crate) enum Removed {
     Text,
@@ -129,8 +132,8 @@ impl Group<'_> {
         Ok(())
     }
 
-    /// Marks what the archive has of the message `seq` and its edits. Returns the part with the
-    /// message, if it is archived.
+    /// Records that the content `removed` must be erased from the archived message `seq` and its
+    /// archived edits. Returns the archive part that contains the message; `None` if no part does.
     fn remove_in_archive(
         &mut self,
         seq: u64,

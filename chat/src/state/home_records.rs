@@ -1,4 +1,6 @@
 //! Reads the records that a shard keeps about the homes of groups.
+//!
+//! The home of a group is the shard that orders and applies the group's commands.
 
 use std::collections::{BTreeMap, BTreeSet};
 

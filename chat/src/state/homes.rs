@@ -1,4 +1,6 @@
 //! Records which shard is the home of a group, and redirects commands to it.
+//!
+//! The home of a group is the shard that orders and applies the group's commands.
 
 use folkmoot_storage::keys::slots::has_slot;
 use folkmoot_storage::{Table, keys, value};

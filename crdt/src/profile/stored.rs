@@ -12,7 +12,7 @@
 
 use super::{GENESIS_ACTOR, HASH_LEN, Profile, ProfileError};
 
-/// No automerge document begins like this.
+/// The bytes that begin an encoded [`StoredProfile`]. No automerge document begins with them.
 const MAGIC: &[u8] = b"FMP2";
 
 /// The short fields of a profile: all but the announcement.

@@ -44,8 +44,8 @@ const ANSWER_DIGEST_MAX: usize = 56 * 1024;
 const SYN: [u8; 4] = [0x53, 0xb0, 0, 0];
 /// Length of the heartbeat and the two versions that follow each identity in a digest, in bytes.
 const COUNTERS_LEN: usize = 24;
-/// Every node publishes this key, so that the others notice a restart even if the node
-/// publishes nothing else.
+/// A key that every node publishes at its start, so that the others notice a restart even if the
+/// node publishes nothing else.
 const INCARNATION_KEY: &str = "_life";
 /// Interval at which one of the active nodes is contacted, even if chitchat considers it dead, and
 /// the nodes that chitchat has forgotten are removed.
@@ -74,7 +74,7 @@ fn node(address: SocketAddr) -> Option<NodeId> {
 struct LinkSocket {
     outbox: Outbox,
     cluster: String,
-    /// Empty until chitchat has started.
+    /// The running chitchat instance; empty until it has started.
     chitchat: Arc<OnceLock<Arc<tokio::sync::Mutex<Chitchat>>>>,
     beats_from: Instant,
     /// The nodes to which this node has sent a `Syn`.

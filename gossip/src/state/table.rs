@@ -11,7 +11,7 @@ use super::{KEYS_MAX, NODES_MAX, StateError, check};
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(super) struct Published {
     pub(super) incarnation: u64,
-    /// Rises with each change. Only the in-memory exchange uses it.
+    /// A counter that rises with each change of the values. Only the in-memory exchange uses it.
     pub(super) version: u64,
     pub(super) values: BTreeMap<String, String>,
 }

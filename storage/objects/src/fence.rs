@@ -12,7 +12,8 @@ use std::time::Duration;
 
 use crate::{ObjectError, Result, Tokens};
 
-/// How long one read of the tokens lets changes pass, counted from the start of that read.
+/// The length of the lease, in milliseconds: how long after the start of a read of the tokens
+/// changes are allowed without another read.
 const LEASE_MS: u64 = 3_000;
 
 /// Why a [`Fence`] refuses a change. Users may see these texts.
@@ -166,7 +167,8 @@ impl Fence {
         }
     }
 
-    /// Lets a change pass if `check` allows it with a valid lease.
+    /// Decides whether a write or deletion may proceed. Runs `check`, reads the fencing tokens
+    /// again if the last read is older than [`LEASE_MS`], and then runs `check` once more.
     pub(crate) async fn pass(&self, check: fn(&Self) -> Result<()>) -> Result<()> {
         check(self)?;
         self.renew_lease().await?;

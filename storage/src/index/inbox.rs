@@ -117,9 +117,9 @@ pub fn inbox(
     }))
 }
 
-/// The unread mentions from before apply version 18. The member's row does not list them, so they
-/// are read together with their messages. `named` has the messages that named the member when they
-/// were sent.
+/// Returns the unread mentions from before apply version 18. The member's row does not list these,
+/// so each counts as read once its message is read. `named` has the seqs of the messages that
+/// mentioned or answered the member when they were sent.
 fn unlisted(
     followed: &FollowedValue,
     named: &[u64],

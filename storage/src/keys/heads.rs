@@ -1,4 +1,6 @@
 //! Table Heads: group (16). The value is a `Head`.
+//!
+//! A head is a group's summary record, with the seq of its last entry and the digest of its rows.
 
 use bytes::Bytes;
 use folkmoot_wire::GroupId;

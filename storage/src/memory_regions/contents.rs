@@ -21,8 +21,8 @@ pub(super) enum Target {
     Disk,
     Memory,
     Both,
-    /// Table Node gets no records about a group in memory. Its notes are about the files of the
-    /// store, and searches of the whole cluster use only the indexes of voters.
+    /// The change is dropped: it is a record of table Node about a group in memory. That table's
+    /// notes concern the store's files, and cluster-wide searches use only the indexes of voters.
     Nowhere,
 }
 
@@ -32,7 +32,7 @@ pub(super) struct Contents {
     regions: Arc<Vec<(Bytes, Bytes)>>,
     tables: [OrdMap<Bytes, Bytes>; Table::ALL.len()],
     bytes: u64,
-    /// All clones share it, so that closing the store also ends its snapshots.
+    /// Whether the store is closed. All clones share the flag, so closing also ends the snapshots.
     is_closed: Arc<AtomicBool>,
 }
 
@@ -66,7 +66,7 @@ impl Contents {
         self.is_closed.store(true, Ordering::Release);
     }
 
-    /// These contents as those of an open store.
+    /// Returns a clone of these contents that is not marked as closed.
     #[cfg(test)]
     pub(super) fn reopened(&self) -> Self {
         Self {
@@ -147,7 +147,8 @@ impl Contents {
         }
     }
 
-    /// Stores copies, because a key or a value may be a slice that keeps a large buffer alive.
+    /// Sets `key` to `value` in memory. Copies both, because either may be a slice that keeps a
+    /// large buffer alive.
     fn put(&mut self, table: Table, key: &[u8], value: &[u8]) {
         let map = &mut self.tables[table as usize];
         let before = map.insert(Bytes::copy_from_slice(key), Bytes::copy_from_slice(value));

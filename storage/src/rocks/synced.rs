@@ -21,8 +21,8 @@ use super::error::from_rocks;
 use super::read::Db;
 use crate::StoreError;
 
-/// This key in RocksDB's default table says that the WAL has marks. Stores of earlier builds
-/// lack it.
+/// The key in RocksDB's default table whose presence shows that the WAL has sync marks. Stores of
+/// earlier builds lack the key.
 pub(super) const HAS_MARKS: &[u8] = b"wal has sync marks";
 
 /// The key in RocksDB's default table of the position up to which the journal was synced: u64.

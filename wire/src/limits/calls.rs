@@ -1,4 +1,6 @@
 //! Limits of voice and video calls.
+//!
+//! A seat is one device's place in a call. A forwarder is the service that relays a call's media.
 
 use std::time::Duration;
 

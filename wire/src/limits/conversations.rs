@@ -4,10 +4,10 @@ use std::time::Duration;
 
 /// Maximum number of conversations of a user that are sorted or added up. Beyond it: `too_large`.
 pub const LISTED: usize = 100_000;
-/// The number of members up to which a group's row in the list names them, unless the setting
-/// `named_members` has another.
+/// Default of the setting `named_members`: the list includes the members' names for groups with at
+/// most this many members.
 pub const NAMED_MEMBERS: u32 = 10;
-/// The highest value of that setting.
+/// The highest allowed value of the setting `named_members`.
 pub const NAMED_MEMBERS_MAX: u32 = 100;
 /// Maximum number of joins and other events that the list skips to find an imported message.
 /// Beyond it, a group without a live message is sorted by when the user joined.

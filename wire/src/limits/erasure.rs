@@ -1,4 +1,6 @@
 //! Limits of sweeps and erasures.
+//!
+//! A sweep recalls one user's messages in all their groups, or erases that user.
 
 /// Maximum number of entries in one `RecallAll`. Beyond it: `too_large`.
 pub const RECALLS: usize = 64;

@@ -1,4 +1,6 @@
 //! Limits of the group heads that nodes cache and subscribe to at each other.
+//!
+//! A head is a group's summary record, with the seq of its last entry and the digest of its rows.
 
 /// Number of heads in each cache of a shard. Older ones come from the store or the upstream.
 pub const RECENT_HEADS: usize = 2_048;

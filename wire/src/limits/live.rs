@@ -1,4 +1,6 @@
 //! Limits of signals, viewers and streamed messages.
+//!
+//! A signal is a short-lived value or count that is sent to a group's viewers and never stored.
 
 use std::time::Duration;
 
@@ -58,7 +60,8 @@ pub const VIEWED_GROUPS: usize = 4_000_000;
 
 /// Maximum size of the text of a streamed message, in bytes. Beyond it: `too_large`.
 pub const STREAM_TEXT_MAX: usize = 60 * 1024;
-/// A message whose text continues in a next one is at most this many bytes shorter than it could be.
+/// When a streamed text overflows into a next message, the number of bytes before the size limit in
+/// which a line break or a space is sought as the place to split.
 pub const STREAM_CUT_RANGE: usize = 1024;
 /// Minimum interval between the edits that store the text of a streamed message while it is being
 /// written.

@@ -6,7 +6,8 @@ pub const TEMPLATE_BYTES: usize = 200;
 /// The default for the maximum size of the templates of all languages as JSON, in bytes. Every change
 /// of the cluster sends them to all nodes. Beyond it: `too_large`.
 pub const SETTING_BYTES: usize = 128 * 1024;
-/// The most that an operator can allow instead, in bytes: the templates must fit into one command.
+/// The highest limit that an operator can set in place of [`SETTING_BYTES`], in bytes. The
+/// templates must fit into one command.
 pub const SETTING_BYTES_MAX: usize = super::BATCH_BYTES / 2;
 /// Maximum size of a title that a template yields, in bytes. The rest is cut off.
 pub const TITLE_BYTES: usize = 400;

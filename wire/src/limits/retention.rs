@@ -1,4 +1,6 @@
 //! Limits of retention periods, message timers and legal holds, and of the commands that delete.
+//!
+//! A cut deletes expired entries from the start of a log.
 
 use std::ops::RangeInclusive;
 use std::time::Duration;

@@ -1,6 +1,8 @@
 //! Moves a case into the record of a jurisdiction. A node imports it there, drops it in the old
 //! record, and then erases its evidence there. The drop fails if the case has changed meanwhile,
 //! and the node then imports it again.
+//!
+//! A record is a log without members, in which a region keeps its moderation cases.
 
 use bytes::Bytes;
 use folkmoot_wire::limits::reports::{CASE_COPIES, EVIDENCE_FILES};
@@ -96,7 +98,8 @@ fn merge(case: &mut CaseValue, mut moved: CaseValue) {
     case.verdicts.dedup_by_key(|verdict| verdict.id);
 }
 
-/// Keeps the order of `copies` that [`count_late_copies`] describes.
+/// Adds the evidence of the case `moved` to `case`, within the limits on copies. Copies with only
+/// files stay first in `copies`, as [`count_late_copies`] requires.
 fn merge_evidence(case: &mut CaseValue, moved: &CaseValue) {
     let (mut late, mut copies) = (Vec::new(), Vec::new());
     for part in [&*case, moved] {
@@ -145,7 +148,7 @@ fn merge_reports(case: &mut CaseValue, moved: &CaseValue) {
     case.reporters = [reporters, waiting].concat();
 }
 
-/// Deletes a case that another record has imported.
+/// Deletes a case from this record, after another record has imported the case.
 pub(crate) fn drop_case(record: &mut Group, dropped: DropCase) -> Answer {
     let case = Case::read(record, dropped.id)?;
     if case.place.is_none() {

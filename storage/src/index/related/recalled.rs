@@ -84,8 +84,8 @@ pub(super) fn anonymize(after: &mut After, key: &Bytes, out: &mut Batch) -> Resu
     note_again(after, key, out)
 }
 
-/// Gives the change of an entry its own note if there is one of an earlier recall, which a running
-/// purge may be about to delete.
+/// If table Node already has a note that this entry was erased, adds a second note, in the form for
+/// deleted entries. A running purge of the store's files may be about to delete the first note.
 fn note_again(after: &After, key: &Bytes, out: &mut Batch) -> Result<(), StoreError> {
     let (table, key) = (Table::Log, key.clone());
     match after.read.get(Table::Node, &keys::node::erased(&key))? {
