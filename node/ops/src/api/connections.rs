@@ -41,18 +41,22 @@ pub struct NewHook {
     /// Whether a hook without `groups` gets the events of direct chats. By default it does not.
     #[arg(long, value_name = "yes|no", conflicts_with = "groups")]
     #[arg(value_parser = clap::builder::BoolishValueParser::new(), hide_possible_values = true)]
-    #[arg(help = "Also the events of direct chats, which only an owner may ask for [default: no]")]
+    #[arg(
+        help = "Also send the events of direct chats; only an owner may turn this on [default: no]"
+    )]
     pub direct_chats: Option<bool>,
     /// How long a message must stay unread before the hook gets the event `unread`: at most 7 days,
     /// by default 600 seconds.
     #[arg(long, value_name = "SECONDS")]
-    #[arg(help = "How long a message is unread before the event `unread` [default: 600]")]
+    #[arg(
+        help = "Seconds for which a message is unread before the event `unread` is sent [default: 600]"
+    )]
     pub unread_after_seconds: Option<u32>,
     /// The member limit of a small group: at most 2,000, by default 100. Only small groups send the
     /// events `read`, `reaction` and `unread`, and include `recipients` in their events.
     #[arg(long, value_name = "MEMBERS")]
     #[arg(
-        help = "Groups of up to this many members have recipients, and the events `read`, `reaction` and `unread` [default: 100]"
+        help = "Only for groups of up to this many members, the hook gets each message's recipients and the events `read`, `reaction` and `unread` [default: 100]"
     )]
     pub small_group: Option<u32>,
 }

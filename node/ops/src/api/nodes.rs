@@ -255,7 +255,7 @@ pub struct JurisdictionRequest {
     /// The regions. List all regions of the jurisdiction in one request, so that each region's
     /// shards can have voters in the other regions.
     #[arg(required = true, value_name = "REGION")]
-    #[arg(help = "Names of the regions; name all that are to share the jurisdiction")]
+    #[arg(help = "Names of the regions; list all regions of the jurisdiction")]
     pub regions: Vec<String>,
     /// The name of the jurisdiction: up to 32 lowercase letters, digits and hyphens.
     #[arg(long, value_name = "NAME")]
@@ -293,7 +293,7 @@ pub struct RegionRemovalRequest {
     /// The region that takes the shards. Default: the region given in an earlier removal request,
     /// or else the answering node's region.
     #[arg(long, value_name = "REGION")]
-    #[arg(help = "Region that takes the shards [default: that of the node that you ask]")]
+    #[arg(help = "Region that takes the shards [default: the region of the answering node]")]
     pub to: Option<String>,
     /// Removes the region if no data is lost.
     #[serde(default)]
@@ -303,7 +303,7 @@ pub struct RegionRemovalRequest {
     #[serde(default)]
     #[arg(
         long,
-        help = "Remove it even if shards without a majority or uploaded files are lost"
+        help = "Remove the region even if that loses uploaded files, or shards that have no majority of voters left"
     )]
     pub accept_loss: bool,
 }

@@ -177,14 +177,14 @@ pub enum OnCheckFailure {
 #[serde(deny_unknown_fields)]
 #[group(skip)]
 pub struct CheckChange {
-    #[arg(long, value_name = None, help = "Gets all messages, also those of direct chats")]
+    #[arg(long, value_name = None, help = "URL of your webhook, which receives all messages, including direct chats")]
     pub url: Option<String>,
     #[arg(long, value_name = "deadline-ms")]
-    #[arg(help = "How long a message waits: 200 to 3000 [at first: 1000]")]
+    #[arg(help = "Milliseconds to wait for the webhook's answer: 200 to 3000 [initially: 1000]")]
     pub deadline_ms: Option<u64>,
     #[arg(long, value_name = "on-failure")]
     #[arg(
-        help = "Without an answer: deliver the message, or leave it in its app [at first: deliver]"
+        help = "If the webhook does not answer: deliver the message, or refuse it so that the sender's app retries [initially: deliver]"
     )]
     pub on_failure: Option<OnCheckFailure>,
     /// Replaces the secret, as a new `url` does.
