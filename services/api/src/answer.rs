@@ -119,16 +119,16 @@ pub(crate) struct ErrorAnswer {
 
 #[derive(Debug, Serialize, ToSchema)]
 pub(crate) struct ErrorDetails {
-    /// The number of the error in the protocol.
+    /// The numeric error code.
     code: u32,
-    /// The name of the error in the protocol, such as `not_found`.
+    /// The error's name, such as `not_found`.
     name: &'static str,
     /// What happened and what to do.
     message: String,
-    /// Whether the same request may succeed later. For `muted`, this is true only if the mute ends
-    /// within an hour.
+    /// Whether the same request may succeed later. For the error `muted`, this is true only if the
+    /// mute ends within an hour.
     temporary: bool,
-    /// How long to wait before a retry, in milliseconds. If it is 0, your application decides.
+    /// How long to wait before a retry, in milliseconds. If it is 0, choose the delay yourself.
     retry_after_ms: u64,
 }
 

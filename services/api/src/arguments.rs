@@ -129,7 +129,7 @@ pub(crate) fn parse_page<T: FromStr>(page: Option<&str>) -> Result<Option<T>, Fa
 pub(crate) struct PageQuery {
     /// The value of `next` in the previous answer.
     pub(crate) page: Option<String>,
-    /// The maximum number of items in the page. The default is 100.
+    /// The maximum page size, 100 items by default.
     #[param(minimum = 1, maximum = 100)]
     limit: Option<u32>,
 }

@@ -76,16 +76,16 @@ async fn list_blocks(
 
 /// Block somebody for a user
 ///
-/// The user can set the same block in an SDK. A moment later, `other` can no longer write in the
-/// direct chat of the two users, or in any group that has only these two members. The block ends
-/// their friendship.
+/// The user can set the same block in an SDK. Shortly after the request, `other` cannot write in
+/// the pair's direct chat or in their other conversations of two (closed groups with only these two
+/// members). If the two are friends, the block ends their friendship.
 #[utoipa::path(
     put, path = "/v1/users/{user}/blocks/{other}",
     params(
-        ("user" = String, Path, description = "The user who blocks: the id, or `sub:` and the `sub` of its tokens"),
-        ("other" = String, Path, description = "The blocked user: the id, or `sub:` and the `sub` of its tokens"),
+        ("user" = String, Path, description = "The user who blocks: an id, or `sub:` followed by a `sub`"),
+        ("other" = String, Path, description = "The blocked user: an id, or `sub:` followed by a `sub`"),
     ),
-    responses((status = 204, description = "The user blocks the other one")),
+    responses((status = 204, description = "The block is set")),
 )]
 async fn block_user(
     State(api): State<Arc<Api>>,
@@ -101,10 +101,10 @@ async fn block_user(
 #[utoipa::path(
     delete, path = "/v1/users/{user}/blocks/{other}",
     params(
-        ("user" = String, Path, description = "The user who blocks: the id, or `sub:` and the `sub` of its tokens"),
-        ("other" = String, Path, description = "The blocked user: the id, or `sub:` and the `sub` of its tokens"),
+        ("user" = String, Path, description = "The user who blocks: an id, or `sub:` followed by a `sub`"),
+        ("other" = String, Path, description = "The blocked user: an id, or `sub:` followed by a `sub`"),
     ),
-    responses((status = 204, description = "The user does not block the other one")),
+    responses((status = 204, description = "The block is removed")),
 )]
 async fn unblock_user(
     State(api): State<Arc<Api>>,

@@ -48,10 +48,10 @@ pub(crate) fn routes() -> OpenApiRouter<Arc<Api>> {
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct SlashCommand {
-    /// The name without the slash: up to 32 characters, small letters, digits, `-` and `_`.
+    /// The command's name without the slash: up to 32 lowercase letters, digits, `-` or `_`.
     #[schema(min_length = 1, max_length = 32)]
     name: String,
-    /// What the command does, or what to write after its name. At most 100 characters.
+    /// A help text of at most 100 characters that describes the command or its arguments.
     #[serde(default)]
     #[schema(max_length = 100)]
     hint: String,
@@ -60,12 +60,12 @@ pub(crate) struct SlashCommand {
 #[derive(Debug, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct NewBot {
-    /// The name under which the answers appear. At most 64 characters.
+    /// The sender name of the bot's replies. At most 64 characters.
     #[schema(min_length = 1, max_length = 64)]
     name: String,
-    /// Where the commands go: an address that begins with `https://` or `http://`.
+    /// The `https://` or `http://` URL that receives the commands.
     url: String,
-    /// The bot's commands, from 1 to 50.
+    /// The bot's 1 to 50 commands.
     commands: Vec<SlashCommand>,
 }
 
@@ -74,12 +74,13 @@ pub(crate) struct NewBot {
 pub(crate) struct RegisteredBot {
     name: String,
     commands: Vec<SlashCommand>,
-    /// The secret that signs the calls to the bot, following Standard Webhooks. Only the response
-    /// to the first registration contains it.
+    /// The secret with which nodes sign their requests to the bot, as the Standard Webhooks
+    /// specification describes. Only the response to the first registration contains it.
     #[serde(skip_serializing_if = "Option::is_none")]
     secret: Option<String>,
-    /// Why the bot is paused and gets no commands: its creator has lost the right to register it.
-    /// Register the bot again to end the pause. The field is missing while the bot works.
+    /// The reason why the bot is paused. A bot is paused, and gets no commands, when its creator
+    /// loses the right to register bots. Register the bot again to end the pause. The field is
+    /// missing while the bot works.
     #[serde(skip_serializing_if = "Option::is_none")]
     paused: Option<String>,
 }
@@ -93,8 +94,7 @@ pub(crate) struct BotList {
 #[derive(Debug, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct NewWebhook {
-    /// The name under which the messages appear, unless they name another one. At most 64
-    /// characters.
+    /// The webhook's name, which members see as the sender of its messages. At most 64 characters.
     #[schema(min_length = 1, max_length = 64)]
     name: String,
 }
@@ -111,8 +111,8 @@ pub(crate) struct Webhook {
     by_sub: Option<String>,
     /// When the webhook was created, in milliseconds since 1970.
     created_ms: u64,
-    /// The path of the webhook's URL, which works at any node. Everybody who knows it can post, so
-    /// only the response that creates the webhook contains it.
+    /// The path of the webhook's URL, which works at any node. Anybody who knows the path can post,
+    /// so the API returns it only once, when you create the webhook.
     #[serde(skip_serializing_if = "Option::is_none")]
     path: Option<String>,
 }
@@ -133,11 +133,11 @@ async fn list_bots(State(api): State<Arc<Api>>) -> Json<BotList> {
 
 /// Register a bot, or change it
 ///
-/// A member runs a command with a message such as `/dice 2`. The URL gets it as a signed call, a
-/// CloudEvent with the type `folkmoot.command`, and answers within 3 seconds with
-/// `{"text": "…"}` for the group or `{"text": "…", "only_me": true}` for the member, who sees up to
-/// 300 characters with the name of the bot. A bot with a known name replaces the earlier one, and
-/// keeps its secret and its groups.
+/// A member runs a command with a message such as `/dice 2`. The node sends the command to `url` as
+/// a signed CloudEvent of the type `folkmoot.command`. The bot must answer within 3 seconds. The
+/// answer `{"text": "…"}` is posted to the group. If the answer also has `"only_me": true`, only
+/// that member sees the bot's name and up to 300 characters of the text. Registering an existing
+/// name updates that bot, which keeps its secret and its groups.
 #[utoipa::path(post, path = "/v1/bots", request_body = NewBot, responses((status = 200, body = RegisteredBot, description = "The bot")))]
 async fn register_bot(
     State(api): State<Arc<Api>>,
@@ -179,7 +179,7 @@ async fn register_bot(
 #[utoipa::path(
     delete, path = "/v1/bots/{bot}",
     params(("bot" = String, Path, description = "The name of the bot")),
-    responses((status = 204, description = "The bot serves no group any longer")),
+    responses((status = 204, description = "The bot receives no more commands from any group")),
 )]
 async fn delete_bot(
     State(api): State<Arc<Api>>,
@@ -209,8 +209,8 @@ async fn list_group_bots(
 
 /// Let a bot serve a group
 ///
-/// The group's members can then use the bot's commands. If two bots have the same command, the
-/// first one gets it.
+/// The group's members can then use the bot's commands. If two bots define the same command, the
+/// bot that was added to the group first receives it.
 #[utoipa::path(
     put, path = "/v1/groups/{group}/bots/{bot}",
     params(
@@ -280,9 +280,10 @@ async fn list_webhooks(
 
 /// Create a URL with which another system posts into a group
 ///
-/// The URL takes the JSON of Slack's webhooks, such as `{"text": "Build 5 failed"}`. Each node
-/// accepts one message per second, with bursts of up to 60. A `username` appears before the name of
-/// the webhook.
+/// The URL accepts the same JSON as Slack's incoming webhooks, such as
+/// `{"text": "Build 5 failed"}`. For each webhook, a node accepts one message per second, with
+/// bursts of up to 60 messages. If the JSON has a `username`, members see it before the webhook's
+/// name.
 #[utoipa::path(
     post, path = "/v1/groups/{group}/webhooks", request_body = NewWebhook,
     params(GroupPath),
@@ -321,7 +322,7 @@ async fn create_webhook(
         GroupPath,
         ("webhook" = String, Path, description = "The id of the webhook"),
     ),
-    responses((status = 204, description = "Nobody can post with its URL any longer")),
+    responses((status = 204, description = "The webhook's URL is revoked")),
 )]
 async fn revoke_webhook(
     State(api): State<Arc<Api>>,

@@ -46,11 +46,13 @@ pub(crate) struct ConversationList {
     next: Option<String>,
 }
 
-/// The conversations whose home cannot be reached now. They may or may not match the filter.
+/// The conversations that were omitted because their home region is unreachable. They may or may
+/// not match the filter.
 #[derive(Debug, Serialize, ToSchema)]
 pub(crate) struct MissingConversations {
+    /// The number of omitted conversations.
     count: u32,
-    /// The names of their home regions.
+    /// The home regions of the omitted conversations.
     regions: Vec<String>,
 }
 
@@ -65,20 +67,20 @@ impl From<MissingGroups> for MissingConversations {
 pub(crate) struct Conversation {
     /// The id of the group.
     id: String,
-    /// Your own key for the group.
+    /// The group key that you chose, if any.
     key: Option<String>,
     /// The name of the group. It is empty for a direct chat, and for a group without a name.
     name: String,
     /// The id of the group's picture.
     picture: Option<String>,
-    /// Your own data.
+    /// Your custom data about the group.
     #[schema(value_type = Option<BTreeMap<String, serde_json::Value>>)]
     data: Option<AppData>,
     /// The group is a direct chat of two users.
     direct: bool,
-    /// Only the devices of the members can read and write messages.
+    /// The group is end-to-end encrypted: only members' devices can read and write messages.
     encrypted: bool,
-    /// The group has ended. Its members can still read it.
+    /// The group is dissolved: its members can read it, but nobody can change it.
     dissolved: bool,
     /// The number of members.
     member_count: u32,
@@ -90,12 +92,12 @@ pub(crate) struct Conversation {
     active_ms: u64,
     /// The newest message that the user can see.
     last_message: Option<Entry>,
-    /// The number of unread messages, without recalled ones and those that the user has deleted.
+    /// The number of unread messages, excluding those that were recalled or that the user deleted.
     unread: u64,
     /// The number of unread mentions of the user and replies to the user. A mention can be unread
-    /// although its message is read.
+    /// in a message that the user has read, for example if an edit added it.
     mentions: u64,
-    /// The number of unread mentions of all members.
+    /// The number of unread messages that mention everybody.
     mentions_of_all: u64,
     /// The user has muted the conversation.
     muted: bool,
@@ -112,24 +114,26 @@ pub(crate) struct Conversation {
 pub(crate) struct ConversationMember {
     /// The id of the user.
     id: String,
-    /// The user's id in your application, or `null` if it is unknown or their home is unreachable.
+    /// The user's id in your application, or `null` if it is unknown or their home region is
+    /// unreachable.
     sub: Option<String>,
-    /// The user's current name or, if the user's home cannot be reached, their nick in the group.
-    /// It is `null` if the name is empty.
+    /// The user's current name or, if their home region is unreachable, their nickname in the
+    /// group. It is `null` if the name is empty.
     name: Option<String>,
-    /// The id of the picture at `/v1/users/{user}/picture`, which changes with the picture. It is
-    /// `null` if the user has no picture, or if their home is unreachable.
+    /// The id of the user's picture, which `GET /v1/users/{user}/picture` downloads. A new picture
+    /// gets a new id. The field is `null` if the user has no picture, or if their home region is
+    /// unreachable.
     picture: Option<String>,
 }
 
-/// What a user has not read in all conversations that match the filter.
+/// A user's unread counts, summed over all conversations that match the filter.
 #[derive(Debug, Serialize, ToSchema)]
 pub(crate) struct UnreadTotal {
     /// The number of unread messages.
     unread: u64,
-    /// How many of the unread messages mention the user.
+    /// The number of unread mentions of the user and replies to the user.
     mentions: u64,
-    /// How many of the unread messages mention all members.
+    /// The number of unread messages that mention everybody.
     mentions_of_all: u64,
     /// The number of conversations with unread messages.
     conversations: u32,
@@ -141,23 +145,22 @@ pub(crate) struct UnreadTotal {
 #[serde(deny_unknown_fields)]
 #[into_params(parameter_in = Query)]
 pub(crate) struct ConversationsQuery {
-    /// Only conversations with, or without, unread messages.
+    /// Selects conversations with (`true`) or without (`false`) unread messages.
     unread: Option<bool>,
-    /// Only conversations that the user has, or has not, muted.
+    /// Selects conversations that the user has muted (`true`) or not (`false`).
     muted: Option<bool>,
-    /// Only conversations that the user has, or has not, hidden.
+    /// Selects conversations that the user has hidden (`true`) or not (`false`).
     hidden: Option<bool>,
-    /// Only conversations that the user has, or has not, pinned.
+    /// Selects conversations that the user has pinned (`true`) or not (`false`).
     pinned: Option<bool>,
-    /// A JSON object, such as `{"state":"open"}`. Only conversations whose `data` has each of its
-    /// fields with an equal value. `null` also matches a missing field.
+    /// A JSON object, such as `{"state":"open"}`. Selects conversations whose `data` contains all
+    /// these fields with the same values. The value `null` also matches a missing field.
     data: Option<String>,
-    /// Only conversations that have this user as a member too: the id, or `sub:` and the `sub` of
-    /// its tokens.
+    /// Selects the conversations that `user` shares with this other user.
     member: Option<String>,
     /// The value of `next` in the previous answer to the same request.
     page: Option<String>,
-    /// The maximum number of items in the page. The default is 100.
+    /// The maximum page size, 100 items by default.
     #[param(minimum = 1, maximum = 100)]
     limit: Option<u32>,
 }
@@ -166,16 +169,15 @@ pub(crate) struct ConversationsQuery {
 #[serde(deny_unknown_fields)]
 #[into_params(parameter_in = Query)]
 pub(crate) struct UnreadTotalQuery {
-    /// Only conversations that the user has, or has not, muted.
+    /// Selects conversations that the user has muted (`true`) or not (`false`).
     muted: Option<bool>,
-    /// Only conversations that the user has, or has not, hidden.
+    /// Selects conversations that the user has hidden (`true`) or not (`false`).
     hidden: Option<bool>,
-    /// Only conversations that the user has, or has not, pinned.
+    /// Selects conversations that the user has pinned (`true`) or not (`false`).
     pinned: Option<bool>,
     /// A JSON object that filters by `data`, as in the list of conversations.
     data: Option<String>,
-    /// Only conversations that have this user as a member too: the id, or `sub:` and the `sub` of
-    /// its tokens.
+    /// Selects the conversations that `user` shares with this other user.
     member: Option<String>,
 }
 
@@ -204,8 +206,8 @@ impl Audience for Selection<'_> {
 /// List the conversations of a user
 ///
 /// The conversation with the newest message comes first. Further pages keep the order of the first
-/// request, so new messages neither skip nor repeat a conversation. The key also needs the scope
-/// `as`, and sees direct chats only with `direct`.
+/// request, so no conversation is skipped or repeated when new messages arrive. The key also needs
+/// the scope `as`, and the scope `direct` to include direct chats.
 #[utoipa::path(
     get, path = "/v1/users/{user}/conversations",
     params(UserPath, ConversationsQuery),
@@ -259,7 +261,7 @@ async fn list_conversations(
 
 /// Add up the unread messages of a user
 ///
-/// The key also needs the scope `as`. Direct chats count only with `direct`.
+/// The key also needs the scope `as`, and the scope `direct` to include direct chats.
 #[utoipa::path(
     get, path = "/v1/users/{user}/unread/total",
     params(UserPath, UnreadTotalQuery),

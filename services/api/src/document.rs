@@ -24,24 +24,24 @@ const ERRORS: &[(&str, &str)] = &[
         "400",
         "A part of the request is missing or has an invalid value.",
     ),
-    ("401", "The key is missing, unknown or revoked."),
+    ("401", "The API key is missing, unknown or revoked."),
     (
         "403",
-        "The key lacks the scope, or the user may not do this.",
+        "The API key lacks a required scope, or the acting user lacks the permission.",
     ),
     ("404", "The user, the group or the message does not exist."),
     (
         "409",
-        "The request conflicts with the current state, or an earlier request had the same Idempotency-Key and another content or `as`.",
+        "The request conflicts with the current state, or it reuses an `Idempotency-Key` with different content or a different `as`.",
     ),
     ("413", "The request is too large."),
     (
         "429",
-        "The key has sent more requests than the setting `api_requests_per_second` allows: wait as long as Retry-After says.",
+        "The API key has exceeded the rate limit `api_requests_per_second`. Wait for the time in `Retry-After`.",
     ),
     (
         "503",
-        "The node cannot answer at the moment: repeat the request after the time in Retry-After.",
+        "The node cannot answer at the moment: repeat the request after the time in `Retry-After`.",
     ),
 ];
 
@@ -51,11 +51,14 @@ const ERRORS: &[(&str, &str)] = &[
         title = "Folkmoot API for application servers",
         version = "1",
         description = "Create a key with `folkmoot key create --name shop --scope users`, and send \
-                       it with each request as `Authorization: Bearer fmk_…`. A user is named by \
-                       its id, or by `sub:` and its id in your application, such as `sub:alice`. \
-                       Answers have the `sub` beside each id of a user; it is `null` while the \
-                       home region of the user is unreachable. \
-                       The scope `messages` contains `read`, `post`, `as` and `direct`. A key \
+                       it with each request as `Authorization: Bearer fmk_…`. To identify a user, \
+                       pass their Folkmoot id, or `sub:` followed by their `sub`, such as \
+                       `sub:alice`. A `sub` is the user's id in your application and in their \
+                       tokens. A home region is the region that stores a user or a group. Answers \
+                       contain the `sub` beside each user id, or `null` while the user's home \
+                       region is unreachable. Each message or event has a sequence number in its \
+                       group, `seq`. To recall a message is to delete it for everybody. The scope \
+                       `messages` includes the scopes `read`, `post`, `as` and `direct`. A key \
                        needs `as` to act as a user, and `direct` for the messages of direct chats.",
         license(name = "Apache-2.0", identifier = "Apache-2.0"),
     ),

@@ -43,20 +43,21 @@ pub(crate) fn routes() -> OpenApiRouter<Arc<Api>> {
 /// An entry in the log of a group: a message, or an event such as a join.
 #[derive(Debug, Serialize, ToSchema)]
 pub(crate) struct Entry {
-    /// The number of the entry in the group.
+    /// The entry's sequence number in the group.
     seq: u64,
-    /// The kind of the entry, such as `message`, `action`, `notice`, `join`, `leave` or `ban`.
+    /// The kind of the entry, such as `message`, `action` (a `/me` message), `notice` (a system
+    /// message), `join`, `leave` or `ban`.
     kind: String,
     /// The id of the user who caused the entry, or `null` if an application caused it.
     sender: Option<String>,
     /// The `sub` of `sender`.
     sub: Option<String>,
-    /// The name of the user, of the application or of its bot at that time.
+    /// The name that the sender (a user, an application or a bot) had when the entry was written.
     name: String,
-    /// The name of the API key with which an application wrote the entry, even if it acted as a
-    /// user.
+    /// The name of the API key that wrote the entry, if any. It is set even if the request used
+    /// `as`.
     key: Option<String>,
-    /// The name of the webhook that posted the message. Members see it after `name`.
+    /// The name of the webhook that posted the message. Apps show it after the sender's `name`.
     webhook: Option<String>,
     /// The user whom the entry is about, such as a banned one.
     subject: Option<String>,
@@ -75,19 +76,21 @@ pub(crate) struct Entry {
     time_ms: u64,
     /// The message is encrypted. Nodes cannot read it, so it has no text, data or files here.
     encrypted: bool,
+    /// The message was edited.
     edited: bool,
+    /// The message was recalled.
     recalled: bool,
-    /// The state of a streamed message: `writing`, `finished`, `stopped` or `interrupted`. While it
-    /// is being written, `text` can be ten seconds behind.
+    /// The state of a streamed message: `writing`, `finished`, `stopped` or `interrupted`. In the
+    /// state `writing`, `text` can lag ten seconds behind the writer.
     streaming: Option<String>,
-    /// When the message disappears, in milliseconds since 1970. From then on, the list leaves it
-    /// out.
+    /// When the message disappears, in milliseconds since 1970. Lists omit the message after that
+    /// time.
     disappears_ms: Option<u64>,
-    /// The number of the message to which this message replies.
+    /// The `seq` of the message to which this one replies.
     reply_to: Option<u64>,
-    /// The number of the message with which the thread begins.
+    /// The `seq` of the thread's first message.
     thread: Option<u64>,
-    /// The reply also shows in the group itself.
+    /// This thread reply also appears in the group's main timeline.
     also_in_group: bool,
     /// The ids of the mentioned users.
     mentions: Vec<String>,
@@ -99,8 +102,8 @@ pub(crate) struct Entry {
 #[derive(Debug, Serialize, ToSchema)]
 pub(crate) struct EntryList {
     entries: Vec<Entry>,
-    /// Pass this as `page`, `before` or `after` to get the next page. That page has older entries,
-    /// or newer ones if the request has `after`. It is `null` on the last page.
+    /// Pass this as `page` to get older entries, or newer ones if the request has `after`. The
+    /// value also works as `before` or `after`. It is `null` on the last page.
     next: Option<u64>,
 }
 
@@ -108,19 +111,21 @@ pub(crate) struct EntryList {
 #[serde(deny_unknown_fields)]
 #[into_params(parameter_in = Query)]
 pub(crate) struct EntriesQuery {
-    /// Returns the latest entries before this number. By default, the page has the newest entries.
+    /// Returns the latest entries before this `seq`. By default, the page has the newest entries.
     before: Option<u64>,
-    /// Returns the oldest entries after this number. You cannot combine this with `before`.
+    /// Returns the oldest entries after this `seq`. You cannot combine this with `before`.
     after: Option<u64>,
     /// The value of `next` in the previous answer to the same request.
     page: Option<String>,
-    /// The number of entries, at most 100. By default, a page has 50 messages and up to 500 events
-    /// between them, or 50 entries with `after`. A page can be short even if more pages follow.
+    /// The page size, at most 100 entries. By default, a page has 50 messages plus up to 500 events
+    /// between them. With `after`, the default is 50 entries in total. A page can be short even if
+    /// more pages follow.
     #[param(minimum = 1, maximum = 100)]
     limit: Option<u32>,
-    /// If false, the list leaves out the replies in threads, as the app does. The default is true.
+    /// If false, the list omits replies in threads, like the app's main timeline. The default is
+    /// true.
     replies: Option<bool>,
-    /// If false, the list has only messages, actions and notices. The default is true.
+    /// If false, the list omits events such as joins and leaves. The default is true.
     events: Option<bool>,
 }
 
@@ -128,7 +133,7 @@ pub(crate) struct EntriesQuery {
 #[serde(deny_unknown_fields)]
 #[into_params(parameter_in = Query)]
 pub(crate) struct RepliesQuery {
-    /// Returns the latest replies before this number. By default, the page has the newest replies.
+    /// Returns the latest replies before this `seq`. By default, the page has the newest replies.
     before: Option<u64>,
     /// The value of `next` in the previous answer.
     page: Option<String>,
@@ -154,8 +159,8 @@ impl VisibleEntry {
 
 /// List the messages and events of a group
 ///
-/// Each message comes with its latest edit. One request examines at most 5,000 entries, edits
-/// included, so follow `next`.
+/// Returns entries of the group's log: events, and messages in their latest version. One request
+/// scans at most 5,000 entries, counting edits, so keep paging until `next` is `null`.
 #[utoipa::path(
     get, path = "/v1/groups/{group}/messages",
     params(GroupPath, EntriesQuery),
@@ -188,11 +193,11 @@ async fn list_entries(
 
 /// Show a message or an event
 ///
-/// A recalled message has no content. An expired message is not found.
+/// A recalled message has no content. An expired message returns 404.
 #[utoipa::path(
     get, path = "/v1/groups/{group}/messages/{seq}",
     params(GroupPath, MessagePath),
-    responses((status = 200, body = Entry, description = "The message with its latest edit")),
+    responses((status = 200, body = Entry, description = "The event, or the message's latest version")),
 )]
 async fn get_entry(
     State(api): State<Arc<Api>>,
@@ -207,13 +212,13 @@ async fn get_entry(
 
 /// List the replies in a thread
 ///
-/// The list leaves out the message with which the thread begins. The replies remain if that message
-/// is recalled or expires.
+/// The list omits the thread's first message. The replies remain if that message is recalled or
+/// expires.
 #[utoipa::path(
     get, path = "/v1/groups/{group}/messages/{seq}/replies",
     params(
         GroupPath,
-        ("seq" = u64, Path, description = "The number of the message with which the thread begins"),
+        ("seq" = u64, Path, description = "The `seq` of the thread's first message"),
         RepliesQuery,
     ),
     responses((status = 200, body = EntryList, description = "A page of replies")),

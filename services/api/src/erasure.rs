@@ -27,11 +27,13 @@ pub(crate) fn routes() -> OpenApiRouter<Arc<Api>> {
 /// The progress of a user's erasure.
 #[derive(Debug, Serialize, ToSchema)]
 pub(crate) struct Erasure {
-    /// The id of the user. Use it in further requests: the `sub` soon names nobody, or a new user.
+    /// The id of the user. Use this id in later requests, because the erasure frees the `sub` for a
+    /// new user.
     user: String,
-    /// The state of the erasure: `running`, `waiting` or `done`.
+    /// The state of the erasure: `running`, `waiting` (blocked, for example by a legal hold) or
+    /// `done`.
     state: String,
-    /// All nodes have also removed the data from their files.
+    /// All nodes have purged the user's deleted data from their disks.
     certified: bool,
 }
 
@@ -52,8 +54,9 @@ impl Erasure {
 
 /// Erase a user
 ///
-/// Ends all access at once, and then deletes the user's messages, name and `sub`. Nobody can undo it.
-/// Stop issuing tokens first: a later token with the same `sub` creates a new user.
+/// Revokes the user's access immediately, and then deletes the user's messages, name and `sub`.
+/// This cannot be undone. Stop issuing tokens first: a later token with the same `sub` creates a
+/// new user.
 #[utoipa::path(
     delete, path = "/v1/users/{user}",
     params(UserPath),
@@ -77,7 +80,7 @@ async fn erase_user(
 /// Erase a user, but keep their messages
 ///
 /// Like `DELETE /v1/users/{user}`, but the user's messages and files stay for the other members,
-/// without the user's name. A later `DELETE` with the user's id removes them.
+/// without the user's name. A later `DELETE` with the user's id removes those messages and files.
 #[utoipa::path(
     post, path = "/v1/users/{user}/anonymize",
     params(UserPath),
@@ -114,7 +117,7 @@ async fn begin(
 #[utoipa::path(
     get, path = "/v1/users/{user}/erasure",
     params(("user" = String, Path, description = "The id of the user")),
-    responses((status = 200, body = Erasure, description = "The erasure")),
+    responses((status = 200, body = Erasure, description = "The erasure's progress")),
 )]
 async fn get_erasure(
     State(api): State<Arc<Api>>,

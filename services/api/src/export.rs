@@ -43,9 +43,9 @@ pub(crate) fn routes() -> OpenApiRouter<Arc<Api>> {
 
 /// Download the data of a user
 ///
-/// The ZIP archive has `index.html`, `data.json` and files: the profile, the contacts, and what the
-/// user has written, also in direct chats and in groups that it has left. The key also needs the
-/// scopes `read` and `direct`.
+/// Returns a ZIP archive of `index.html`, `data.json` and files. It contains the user's profile,
+/// contacts and messages, including messages in direct chats and in groups that they have left. The
+/// key also needs the scopes `read` and `direct`.
 #[utoipa::path(
     get, path = "/v1/users/{user}/export",
     params(UserPath),

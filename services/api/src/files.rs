@@ -46,7 +46,7 @@ pub(crate) struct FileContent(Vec<u8>);
 pub(crate) struct File {
     /// The id of the file.
     id: String,
-    /// The media type according to the content, such as `image/jpeg`.
+    /// The media type detected from the file's content, such as `image/jpeg`.
     #[serde(rename = "type")]
     media_type: String,
     name: String,
@@ -88,9 +88,9 @@ pub(crate) struct FileName {
 
 /// Upload a file
 ///
-/// The body is the file, and the request needs `Content-Length`. The node finds the type by the
-/// content, and removes the metadata of pictures and videos. Name the file in `files` of a message
-/// within a day, or the node deletes it.
+/// Send the file as the body, with `Content-Length`. The node detects the media type from the
+/// content, and removes the metadata of pictures and videos. The node deletes the file unless a
+/// message lists its id in `files` within a day.
 #[utoipa::path(
     post, path = "/v1/groups/{group}/files",
     request_body(content = FileContent, content_type = "application/octet-stream"),
@@ -116,7 +116,7 @@ async fn upload_file(
     get, path = "/v1/groups/{group}/files/{file}",
     params(
         GroupPath,
-        ("file" = String, Path, description = "`id` or `thumbnail` of a file"),
+        ("file" = String, Path, description = "The value of a file's `id` or `thumbnail` field"),
     ),
     responses((status = 200, body = FileContent, content_type = "application/octet-stream", description = "The file")),
 )]
@@ -152,13 +152,13 @@ async fn download_picture(
 
 /// Set the picture of a user
 ///
-/// The body is the picture, and the request needs `Content-Length`. The node scales a large picture
-/// down to at most 640 pixels. The user can change the picture too.
+/// Send the picture as the body, with `Content-Length`. The node scales a large picture down to 640
+/// pixels on its longest side. The user can change the picture too.
 #[utoipa::path(
     put, path = "/v1/users/{user}/picture",
     request_body(content = FileContent, content_type = "application/octet-stream"),
     params(UserPath),
-    responses((status = 204, description = "The user has the picture")),
+    responses((status = 204, description = "The picture is set")),
 )]
 async fn set_picture(
     State(api): State<Arc<Api>>,

@@ -32,14 +32,15 @@ pub(crate) fn routes() -> OpenApiRouter<Arc<Api>> {
 
 /// Create or find the group with your key
 ///
-/// All requests with one key get the same group, even if they arrive in different regions at once.
-/// After one request has succeeded, the bodies of later requests are ignored. A dissolved group
-/// keeps its key. After a group is deleted, this request creates a new, empty group.
+/// A group key is an identifier that you choose. All requests with the same group key return the
+/// same group, even concurrent requests in different regions. After one request has succeeded, the
+/// bodies of later requests are ignored. A dissolved group keeps its key. After a group is deleted,
+/// this request creates a new, empty group.
 #[utoipa::path(
     put, path = "/v1/group-keys/{key}", request_body = NewGroup,
-    params(("key" = String, Path, description = "Your name for the group, such as the id of a stream: 1 to 256 bytes")),
+    params(("key" = String, Path, description = "The group key, 1 to 256 bytes long, such as a live stream's id")),
     responses(
-        (status = 200, body = Group, description = "The group that had the key already"),
+        (status = 200, body = Group, description = "The existing group with this key"),
         (status = 201, body = Group, description = "The new group"),
     ),
 )]
@@ -86,7 +87,7 @@ async fn find_or_create_group(
 /// Find the group with your key
 #[utoipa::path(
     get, path = "/v1/group-keys/{key}",
-    params(("key" = String, Path, description = "The key with which you have created the group")),
+    params(("key" = String, Path, description = "The group key that you chose when creating the group")),
     responses((status = 200, body = Group, description = "The group")),
 )]
 async fn find_group(

@@ -44,14 +44,14 @@ async fn download_group_picture(
 
 /// Set the picture of a group
 ///
-/// The body is the picture, and the request needs `Content-Length`. Members get a large picture
-/// scaled down to at most 640 pixels. The group's admins can change the picture too. An encrypted
+/// Send the picture as the body, with `Content-Length`. Members get a large picture scaled down to
+/// 640 pixels on its longest side. The group's admins can change the picture too. An encrypted
 /// group refuses this request.
 #[utoipa::path(
     put, path = "/v1/groups/{group}/picture",
     request_body(content = FileContent, content_type = "application/octet-stream"),
     params(GroupPath),
-    responses((status = 204, description = "The group has the picture")),
+    responses((status = 204, description = "The picture is set")),
 )]
 async fn set_group_picture(
     State(api): State<Arc<Api>>,

@@ -83,21 +83,21 @@ pub(crate) enum Callers {
 pub(crate) struct Group {
     /// The id of the group.
     id: String,
-    /// Your key for the group. It is `null` if the group has none, or if an earlier release created
-    /// the group and no request to `/v1/group-keys/{key}` has named it since.
+    /// The group key that you chose, or `null`. If an older Folkmoot release created the group, the
+    /// field is `null` until you request `/v1/group-keys/{key}`.
     pub(crate) key: Option<String>,
     /// The id of the group's picture, or `null` if it has none. A new picture gets a new id.
     picture: Option<String>,
-    /// Only the devices of the members can read and write messages.
+    /// The group is end-to-end encrypted: only members' devices can read and write messages.
     encrypted: bool,
-    /// The region that orders and stores the messages.
+    /// The group's home region.
     region: String,
-    /// The jurisdiction of `region`, or `null` if the region has none.
+    /// The jurisdiction (data residency zone) of `region`, or `null`.
     jurisdiction: Option<String>,
     name: String,
     topic: String,
     announcement: String,
-    /// The user who owns the group. If it is `null`, only applications have an owner's rights.
+    /// The user who owns the group. If it is `null`, only API keys have an owner's rights.
     owner: Option<String>,
     /// The `sub` of `owner`.
     owner_sub: Option<String>,
@@ -105,43 +105,44 @@ pub(crate) struct Group {
     member_count: u32,
     /// Another name for `member_count`.
     members: u32,
-    /// The largest number of members.
+    /// The member limit.
     member_cap: u32,
-    /// Every user can join.
+    /// Any user can join the group.
     open: bool,
-    /// While the group is open, users and visitors can read it without joining.
+    /// While the group is `open`, users and anonymous visitors can read it without joining.
     watchable: bool,
-    /// Members can send signals with values even if the group has more than 200 members.
+    /// Ordinary members can send signals with a `value` even in a group of over 200 members.
     members_send_values: bool,
-    /// New members do not see earlier messages.
+    /// Members cannot see messages from before they joined.
     history_from_join: bool,
-    /// Only admins post. Members answer in threads.
+    /// Only admins can post, but members can reply in threads.
     admins_post: bool,
     /// All members can add other users, not only admins.
     members_add: bool,
     /// All members can pin messages, not only admins.
     members_pin: bool,
+    /// Who may start a voice or video call.
     callers: Callers,
-    /// Replies count as unread only for the followers of their thread.
+    /// A thread's replies count as unread only for members who follow that thread.
     threads_apart: bool,
     /// The features that members cannot use.
     off: Vec<Feature>,
-    /// How long members can edit their messages. 0 means that there is no limit.
+    /// For how many seconds after posting a member can edit a message. 0 means no limit.
     edit_within_seconds: u64,
-    /// How long members can recall their messages. 0 means that there is no limit.
+    /// For how many seconds after posting a member can recall a message. 0 means no limit.
     recall_within_seconds: u64,
-    /// The time that a member waits between two messages. 0 turns slow mode off.
+    /// The minimum number of seconds between a member's messages. 0 turns slow mode off.
     slow_mode_seconds: u64,
-    /// The age at which the group deletes messages, within the operator's limits. 0 means that the
-    /// group sets no age limit.
+    /// The age in seconds at which messages are deleted, subject to the operator's retention
+    /// policy. With 0, the group sets no age limit.
     keep_seconds: u64,
-    /// The group keeps only this many of its newest messages. 0 means that there is no limit.
+    /// The group keeps only this many of its newest messages. 0 means no limit.
     keep_messages: u64,
-    /// The numbers of the pinned messages.
+    /// The `seq` of each pinned message.
     pins: Vec<u64>,
-    /// The group has ended. Its members can still read it.
+    /// The group is dissolved: its members can read it, but nobody can change it.
     dissolved: bool,
-    /// Your own data.
+    /// Your custom data about the group.
     #[schema(value_type = Option<std::collections::BTreeMap<String, serde_json::Value>>)]
     data: Option<AppData>,
 }
@@ -154,33 +155,33 @@ pub(crate) struct NewGroup {
     #[serde(default)]
     #[schema(max_length = 256)]
     name: String,
-    /// The user who owns the group. Without one, only applications have the rights of an owner.
+    /// The user who owns the group. Without an owner, only API keys have an owner's rights.
     owner: Option<String>,
-    /// Up to 100 other members. You can add more later.
+    /// Up to 100 members besides the owner. You can add more later.
     #[serde(default)]
     members: Vec<String>,
-    /// Every user can join.
+    /// Any user can join the group.
     #[serde(default)]
     open: bool,
-    /// While the group is open, users and visitors can read it without joining.
+    /// While the group is `open`, users and anonymous visitors can read it without joining.
     #[serde(default)]
     watchable: bool,
-    /// Members can send signals with values even if the group has more than 200 members.
+    /// Ordinary members can send signals with a `value` even in a group of over 200 members.
     #[serde(default)]
     members_send_values: bool,
-    /// New members do not see earlier messages.
+    /// Members cannot see messages from before they joined.
     #[serde(default)]
     history_from_join: bool,
-    /// Replies count as unread only for the followers of their thread. Older clients that cannot
-    /// follow threads then show no unread replies.
+    /// A thread's replies count as unread only for members who follow that thread. Older clients
+    /// cannot follow threads, so they show no unread replies.
     #[serde(default)]
     threads_apart: bool,
-    /// The largest number of members, at most 1,000,000. The default is 500. In groups for more
-    /// than 2,000, members do not see who joins.
+    /// The member limit: 500 by default, at most 1,000,000. If the limit is above 2,000, members
+    /// see no join events.
     member_cap: Option<u32>,
-    /// The region that orders the messages. The default is the owner's, or else the first member's.
+    /// The group's home region. The default is the owner's region, or else the first member's.
     region: Option<String>,
-    /// Your own data: at most 1 KiB as JSON. The group has it before `members` join.
+    /// Your custom data (at most 1 KiB of JSON). It is stored before `members` are added.
     #[serde(default)]
     #[schema(value_type = Option<std::collections::BTreeMap<String, serde_json::Value>>)]
     data: DataChange,
@@ -189,7 +190,7 @@ pub(crate) struct NewGroup {
 #[derive(Debug, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct NewDirectChat {
-    /// Two users. The first one opens the chat.
+    /// The two users. The first one is recorded as the chat's creator.
     #[schema(min_items = 2, max_items = 2)]
     members: Vec<String>,
 }
@@ -212,48 +213,51 @@ pub(crate) struct GroupChange {
     topic: Option<String>,
     /// The announcement of the group, with at most 16 KiB.
     announcement: Option<String>,
-    /// Every user can join.
+    /// Any user can join the group.
     open: Option<bool>,
-    /// While the group is open, users and visitors can read it without joining.
+    /// While the group is `open`, users and anonymous visitors can read it without joining.
     watchable: Option<bool>,
-    /// Members can send signals with values even if the group has more than 200 members.
+    /// Ordinary members can send signals with a `value` even in a group of over 200 members.
     members_send_values: Option<bool>,
-    /// The largest number of members, from 1 to 1,000,000.
+    /// The member limit, from 1 to 1,000,000.
     #[schema(minimum = 1, maximum = 1000000)]
     member_cap: Option<u32>,
-    /// Only admins post. Members answer in threads.
+    /// Only admins can post, but members can reply in threads.
     admins_post: Option<bool>,
     /// All members can add other users, not only admins.
     members_add: Option<bool>,
     /// All members can pin messages, not only admins.
     members_pin: Option<bool>,
+    /// Who may start a voice or video call.
     callers: Option<Callers>,
-    /// Replies count as unread only for the followers of their thread. It cannot be turned off again.
+    /// A thread's replies count as unread only for members who follow that thread. You cannot turn
+    /// this setting off again.
     threads_apart: Option<bool>,
-    /// Replaces the list of features that members cannot use. Applications can still use them.
+    /// Replaces the list of features that members cannot use. Your server can still use them.
+    /// `packets` are red packets (gifts of money).
     off: Option<Vec<Feature>>,
-    /// How long members can edit their messages. 0 means that there is no limit.
+    /// For how many seconds after posting a member can edit a message. 0 means no limit.
     #[schema(value_type = Option<u64>)]
     edit_within_seconds: Option<u32>,
-    /// How long members can recall their messages. 0 means that there is no limit.
+    /// For how many seconds after posting a member can recall a message. 0 means no limit.
     #[schema(value_type = Option<u64>)]
     recall_within_seconds: Option<u32>,
-    /// The time that a member waits between two messages. 0 turns slow mode off.
+    /// The minimum number of seconds between a member's messages. 0 turns slow mode off.
     #[schema(value_type = Option<u64>)]
     slow_mode_seconds: Option<u32>,
-    /// The age at which the group deletes messages, including existing ones. 0 means that the group
+    /// The age in seconds at which messages are deleted, including existing ones. With 0, the group
     /// sets no age limit.
     #[schema(value_type = Option<u64>)]
     keep_seconds: Option<u32>,
-    /// Keeps only this many of the newest messages. 0 means that there is no limit.
+    /// Keeps only this many of the newest messages. 0 means no limit.
     #[schema(value_type = Option<u64>)]
     keep_messages: Option<u32>,
-    /// The number of a message to pin.
+    /// The `seq` of a message to pin.
     pin: Option<u64>,
-    /// The number of a message to unpin.
+    /// The `seq` of a message to unpin.
     unpin: Option<u64>,
-    /// Replaces your own data: at most 1 KiB as JSON. `null` removes it. Members read it, and admins
-    /// can change it too.
+    /// Replaces your custom data about the group (at most 1 KiB of JSON). `null` removes it.
+    /// Members can read it, and admins can change it.
     #[serde(default)]
     #[schema(value_type = Option<std::collections::BTreeMap<String, serde_json::Value>>)]
     data: DataChange,
@@ -273,7 +277,7 @@ pub(crate) struct GroupPlan {
 /// Create a group
 #[utoipa::path(
     post, path = "/v1/groups", request_body = NewGroup,
-    params(("Idempotency-Key" = Option<String>, Header, description = "A repeated request with the same key creates no second group")),
+    params(("Idempotency-Key" = Option<String>, Header, description = "A retry with the same value creates no second group")),
     responses((status = 201, body = Group, description = "The new group")),
 )]
 async fn create_group(
@@ -290,11 +294,12 @@ async fn create_group(
 
 /// Open the direct chat of two users
 ///
-/// Creates the chat unless it exists, regardless of the users' kinds and contacts. A blocked user
-/// still cannot write there. The key also needs the scopes `direct` and `as`.
+/// Creates the chat if it does not exist, even if the users' permissions or contact settings would
+/// forbid it. If one user has blocked the other, the blocked user cannot write in the chat. The key
+/// also needs the scopes `direct` and `as`.
 #[utoipa::path(
     post, path = "/v1/direct-chats", request_body = NewDirectChat,
-    responses((status = 200, body = DirectChat, description = "The chat, new or not")),
+    responses((status = 200, body = DirectChat, description = "The new or existing chat")),
 )]
 async fn open_direct_chat(
     State(api): State<Arc<Api>>,
@@ -386,7 +391,7 @@ async fn change_group(
 /// Dissolve a group
 ///
 /// The members can still read the group, but nobody can change it any longer. The group keeps its
-/// messages and its key: `POST /v1/groups/{group}/delete` removes them.
+/// messages and its group key. To remove those too, use `POST /v1/groups/{group}/delete`.
 #[utoipa::path(
     delete, path = "/v1/groups/{group}",
     params(GroupPath),
@@ -404,9 +409,10 @@ async fn dissolve_group(
 
 /// Delete a group with its messages
 ///
-/// This cannot be undone. The group vanishes for its members and for this API, and its key is free
-/// for a new group at once. The nodes then remove its messages and files, unless a legal hold keeps
-/// them. You can delete a dissolved group, but not a direct chat.
+/// This cannot be undone. The group vanishes for its members and for this API, and a new group can
+/// take its group key immediately. The nodes then remove the deleted group's messages and files,
+/// unless a legal hold (an operator's order to preserve them) applies. You can delete a dissolved
+/// group, but not a direct chat.
 #[utoipa::path(
     post, path = "/v1/groups/{group}/delete",
     params(GroupPath),

@@ -51,7 +51,7 @@ pub(crate) struct UserList {
 pub(crate) struct ListedGroup {
     /// The id of the group.
     id: String,
-    /// Your key of the group, if it has one.
+    /// The group key that you chose, if any.
     key: Option<String>,
     /// The id of the group's picture, if it has one.
     picture: Option<String>,
@@ -59,11 +59,11 @@ pub(crate) struct ListedGroup {
     name: String,
     /// The group is a direct chat of two users.
     direct: bool,
-    /// Only the devices of the members can read and write messages.
+    /// The group is end-to-end encrypted: only members' devices can read and write messages.
     encrypted: bool,
-    /// The region that orders and stores the messages.
+    /// The group's home region.
     region: String,
-    /// The jurisdiction of `region`, if it has one.
+    /// The jurisdiction (data residency zone) of `region`, if any.
     jurisdiction: Option<String>,
     /// The user who owns the group.
     owner: Option<String>,
@@ -71,11 +71,11 @@ pub(crate) struct ListedGroup {
     owner_sub: Option<String>,
     /// The number of members.
     member_count: u32,
-    /// Every user can join.
+    /// Any user can join the group.
     open: bool,
-    /// The group has ended. Its members can still read it.
+    /// The group is dissolved: its members can read it, but nobody can change it.
     dissolved: bool,
-    /// Your own data.
+    /// Your custom data about the group.
     #[schema(value_type = Option<std::collections::BTreeMap<String, serde_json::Value>>)]
     data: Option<AppData>,
 }
@@ -92,12 +92,12 @@ pub(crate) struct GroupList {
 #[serde(deny_unknown_fields)]
 #[into_params(parameter_in = Query)]
 pub(crate) struct SearchQuery {
-    /// A text to find anywhere in the name, or in the `sub` of a user. Case does not matter.
+    /// A case-insensitive substring to find in names. A search for users also matches their `sub`.
     #[param(max_length = 256)]
     search: Option<String>,
     /// The value of `next` in the previous answer.
     page: Option<String>,
-    /// The maximum number of items in the page. The default is 100.
+    /// The maximum page size, 100 items by default.
     #[param(minimum = 1, maximum = 100)]
     limit: Option<u32>,
 }
@@ -105,8 +105,8 @@ pub(crate) struct SearchQuery {
 /// List or search the users
 ///
 /// The list has no particular order. A page can be short or empty even if more pages follow. A
-/// search uses no index: it scans all shards, at most 32,000 groups and users for each page, and
-/// fails with 503 at a shard that it cannot reach.
+/// search has no index, so it scans all shards (partitions of the data). Each request scans at most
+/// 32,000 users and groups, and fails with 503 if it needs an unreachable shard.
 #[utoipa::path(
     get, path = "/v1/users", params(SearchQuery),
     responses((status = 200, body = UserList, description = "A page of users")),
@@ -130,8 +130,8 @@ async fn list_users(
 /// List or search the groups
 ///
 /// The list has no particular order, and leaves out direct chats. A page can be short or empty even
-/// if more pages follow. A group that changes its home region meanwhile can be missing or appear
-/// twice. A search works like the search for users.
+/// if more pages follow. A group that moves to another home region between two pages can be missing
+/// or appear twice. A search scans all shards, as `GET /v1/users` does.
 #[utoipa::path(
     get, path = "/v1/groups", params(SearchQuery),
     responses((status = 200, body = GroupList, description = "A page of groups")),
@@ -152,7 +152,7 @@ async fn list_groups(
 /// List the groups of a user
 ///
 /// Direct chats are included only if the key has the scope `direct`. A page can be short or empty
-/// even if more pages follow. The list changes a moment after the user joins or leaves a group.
+/// even if more pages follow. The list reflects a join or leave after a short delay.
 #[utoipa::path(
     get, path = "/v1/users/{user}/groups",
     params(UserPath, PageQuery),

@@ -65,7 +65,7 @@ pub(crate) struct Member {
     /// The name of the user in this group. It may be empty.
     name: String,
     role: MemberRole,
-    /// Until when the member cannot post, in milliseconds since 1970. It is 0 without a mute.
+    /// When the member's mute ends, in milliseconds since 1970. It is 0 if they are not muted.
     muted_until_ms: u64,
 }
 
@@ -84,7 +84,7 @@ pub(crate) struct MembersQuery {
     /// Finds the members whose name has a word that begins with this text. A page can be short or
     /// empty even if more pages follow.
     search: Option<String>,
-    /// Only members with this role. You cannot combine this with `search`.
+    /// Lists only members with this role. You cannot combine this with `search`.
     role: Option<MemberRole>,
     /// The value of `next` in the previous answer.
     page: Option<String>,
@@ -149,14 +149,14 @@ async fn list_members(
 
 /// Add members to a group
 ///
-/// Users who are members already stay as they are. Banned users have to be unbanned first.
+/// The request does not affect existing members. Banned users have to be unbanned first.
 #[utoipa::path(
     post, path = "/v1/groups/{group}/members", request_body = NewMembers,
     params(
         GroupPath,
-        ("Idempotency-Key" = Option<String>, Header, description = "A repeated request with the same key adds nobody again who has left since"),
+        ("Idempotency-Key" = Option<String>, Header, description = "A retry with the same value does not re-add users who have left since the first request"),
     ),
-    responses((status = 204, description = "All users are members")),
+    responses((status = 204, description = "All listed users are members")),
 )]
 async fn add_members(
     State(api): State<Arc<Api>>,
@@ -213,7 +213,7 @@ async fn change_member(
 #[utoipa::path(
     delete, path = "/v1/groups/{group}/members/{user}",
     params(GroupPath, UserPath),
-    responses((status = 204, description = "The user is no member")),
+    responses((status = 204, description = "The user is not a member")),
 )]
 async fn remove_member(
     State(api): State<Arc<Api>>,

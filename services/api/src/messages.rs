@@ -37,12 +37,12 @@ pub(crate) fn routes() -> OpenApiRouter<Arc<Api>> {
         .routes(routes!(add_reaction, remove_reaction))
 }
 
-/// The number and the time of a new message.
+/// The sequence number and time of a new message.
 #[derive(Debug, Serialize, ToSchema)]
 pub(crate) struct Posted {
-    /// The number of the message in the group.
+    /// The message's sequence number in the group.
     seq: u64,
-    /// When it was posted, in milliseconds since 1970.
+    /// When the message was posted, in milliseconds since 1970.
     time_ms: u64,
 }
 
@@ -50,8 +50,8 @@ pub(crate) struct Posted {
 #[serde(deny_unknown_fields)]
 #[into_params(parameter_in = Query)]
 pub(crate) struct Author {
-    /// The user in whose name and with whose rights you act. By default, the application acts, with
-    /// the rights of an owner. The key needs the scope `as`. Write `+` as `%2B`.
+    /// Acts as this user, with their rights, and requires the scope `as`. By default, your
+    /// application acts with a group owner's rights. Encode `+` as `%2B`.
     #[serde(rename = "as")]
     pub(crate) user: Option<String>,
 }
@@ -60,7 +60,7 @@ pub(crate) struct Author {
 #[serde(deny_unknown_fields)]
 #[into_params(parameter_in = Query)]
 pub(crate) struct Reactor {
-    /// The user who reacts. The key needs the scope `as`. Write `+` as `%2B`.
+    /// The user who reacts. The key needs the scope `as`. Encode `+` as `%2B`.
     #[serde(rename = "as")]
     user: String,
 }
@@ -71,30 +71,30 @@ pub(crate) struct NewMessage {
     /// The text. It may be empty only if the message has files.
     #[serde(default)]
     text: String,
-    /// The ids of up to 10 files of this group, such as those that you have uploaded.
+    /// The ids of up to 10 files that were uploaded to this group.
     #[serde(default)]
     files: Vec<String>,
-    /// What the message is in your application, such as `shop.order`. At most 64 bytes. Apps that
-    /// do not know the kind show the text.
+    /// Your application's type for the message, such as `shop.order`. At most 64 bytes. Apps that
+    /// do not recognize this type show `text`.
     kind: Option<String>,
-    /// Your own data, at most 8 KiB as JSON.
+    /// Your custom data (at most 8 KiB of JSON).
     #[schema(value_type = Option<std::collections::BTreeMap<String, serde_json::Value>>)]
     data: Option<AppData>,
-    /// The name of a bot that posts, at most 64 characters. You cannot combine it with `as`. The
-    /// default is the name of the API key.
+    /// The sender name to show, at most 64 characters. You cannot combine it with `as`. The default
+    /// is the name of the API key.
     bot: Option<String>,
-    /// The number of the message to which this one replies.
+    /// The `seq` of the message to which this one replies.
     reply_to: Option<u64>,
-    /// The number of the message with which the thread begins.
+    /// The `seq` of the thread's first message.
     thread: Option<u64>,
     /// The users whom the message mentions, at most 64.
     #[serde(default)]
     mentions: Vec<String>,
-    /// The message disappears this long after it was posted. By default, or with 0, it has no
-    /// timer.
+    /// The message disappears this many seconds after it was posted. By default, or with 0, it has
+    /// no expiry time of its own.
     #[schema(value_type = Option<u64>)]
     keep_seconds: Option<u32>,
-    /// Notifies all members.
+    /// The message mentions, and so notifies, all members.
     #[serde(default)]
     mention_all: bool,
 }
@@ -127,9 +127,9 @@ pub(crate) struct OnlyText {
     params(
         GroupPath,
         Author,
-        ("Idempotency-Key" = Option<String>, Header, description = "A repeated request with the same key posts nothing and gets the same answer"),
+        ("Idempotency-Key" = Option<String>, Header, description = "A retry with the same value posts no second message, and returns the first answer"),
     ),
-    responses((status = 201, body = Posted, description = "The place of the message")),
+    responses((status = 201, body = Posted, description = "The message's `seq` and time")),
 )]
 async fn post_message(
     State(api): State<Arc<Api>>,
@@ -174,7 +174,8 @@ async fn post_message(
 
 /// Edit a message
 ///
-/// Users edit their own messages. The application edits the messages that no user has sent.
+/// With `as`, you can edit that user's messages. Without `as`, you can edit only messages that no
+/// user sent.
 #[utoipa::path(
     patch, path = "/v1/groups/{group}/messages/{seq}", request_body = NewText,
     params(GroupPath, MessagePath, Author),
@@ -197,7 +198,8 @@ async fn edit_message(
 
 /// Change only the text of a message
 ///
-/// The message keeps its kind, data and files, even if another edit changes them meanwhile.
+/// This request leaves the message's `kind`, `data` and files unchanged, and never overwrites a
+/// concurrent edit of them.
 #[utoipa::path(
     put, path = "/v1/groups/{group}/messages/{seq}/text", request_body = OnlyText,
     params(GroupPath, MessagePath, Author),
@@ -264,7 +266,7 @@ pub(crate) fn edit(author: Append, seq: u64, content: &Content) -> Append {
 
 /// Recall a message
 ///
-/// The nodes erase its text and its files.
+/// Deletes the message for everybody. The nodes erase its text and files.
 #[utoipa::path(
     delete, path = "/v1/groups/{group}/messages/{seq}",
     params(GroupPath, MessagePath, Author),

@@ -38,21 +38,23 @@ pub(crate) fn routes() -> OpenApiRouter<Arc<Api>> {
 #[derive(Debug, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct MigrationBatch {
-    /// The messages, in any order. Those with the same time keep their order. The setting
-    /// `api_batch_messages` allows 500 by default.
+    /// The messages, in any order. Messages with the same `time_ms` keep their order. The setting
+    /// `api_batch_messages` limits their number (500 by default).
     // Each is parsed by itself, so that an error can name its position.
     #[schema(value_type = Vec<SourceMessage>)]
     messages: Vec<Value>,
-    /// Accepts messages that are older than those of earlier requests, and puts them after those.
+    /// Accepts messages that are older than already migrated ones. The older messages then appear
+    /// after the newer ones.
     #[serde(default)]
     allow_older: bool,
-    /// A group with `history_from_join` requires this. It confirms that all present members may
-    /// read these messages, whenever they have joined.
+    /// Must be true if the group has `history_from_join`. It confirms that all current members may
+    /// read these messages, regardless of when they joined.
     #[serde(default)]
     show_to_all_members: bool,
 }
 
-/// A message of another system. It is written like a new message, but has an id, a time and an author.
+/// A message from another chat system. It has the fields of a new message, plus its original id,
+/// time and author.
 #[derive(Debug, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct SourceMessage {
@@ -61,8 +63,8 @@ pub(crate) struct SourceMessage {
     id: String,
     /// When the message was written, in milliseconds since 1970.
     time_ms: u64,
-    /// The user who wrote the message, who need not be a member and may be disabled. By default,
-    /// the application is the author.
+    /// The message's author. This user need not be a member, and may be disabled. By default, the
+    /// application is the author.
     #[serde(rename = "as")]
     user: Option<String>,
     /// The name of the bot that wrote the message. You cannot combine it with `as`. The default is
@@ -74,19 +76,20 @@ pub(crate) struct SourceMessage {
     /// The ids of up to 10 files that you have uploaded to this group.
     #[serde(default)]
     files: Vec<String>,
-    /// What the message is in your application. At most 64 bytes.
+    /// Your application's type for the message. At most 64 bytes.
     kind: Option<String>,
-    /// Your own data, at most 8 KiB as JSON.
+    /// Your custom data (at most 8 KiB of JSON).
     #[schema(value_type = Option<BTreeMap<String, serde_json::Value>>)]
     data: Option<AppData>,
     /// The `id` of the earlier message to which this one replies.
     reply_to: Option<String>,
-    /// The `id` of the earlier message with which the thread begins.
+    /// The `id` of the thread's first message.
     thread: Option<String>,
     /// The users whom the message mentions, at most 64. They are not notified.
     #[serde(default)]
     mentions: Vec<String>,
-    /// The message disappears this long after `time_ms`. By default, or with 0, it has no timer.
+    /// The message disappears this many seconds after `time_ms`. By default, or with 0, it has no
+    /// expiry time of its own.
     #[schema(value_type = Option<u64>)]
     keep_seconds: Option<u32>,
     /// Has no effect, because a migration notifies nobody.
@@ -94,7 +97,7 @@ pub(crate) struct SourceMessage {
     _mention_all: bool,
 }
 
-/// Where the messages of a request are, in the order of the request.
+/// The result for each message, in request order.
 #[derive(Debug, Serialize, ToSchema)]
 pub(crate) struct MigratedMessages {
     messages: Vec<MigratedMessage>,
@@ -104,23 +107,25 @@ pub(crate) struct MigratedMessages {
 pub(crate) struct MigratedMessage {
     /// The message's id in the other system.
     id: String,
-    /// The number of the message in the group. It is `null` if the message was left out because it
-    /// is older than retention or its timer allows.
+    /// The message's sequence number in the group. It is `null` if the message was skipped because
+    /// it had already expired, by the retention period or its `keep_seconds`.
     seq: Option<u64>,
-    /// Whether this request has added the message. It is false for a known or left-out message.
+    /// Whether this request has added the message. It is false if the message was migrated earlier
+    /// or had already expired.
     added: bool,
 }
 
 /// Migrate old messages
 ///
-/// Adds the messages whose ids the group does not know yet, sorted by time, at the end of the group.
-/// You can repeat this at any time, also with other batches. Send the batches of a group one after
-/// the other, the oldest first. Nobody is notified, and nothing counts as unread. If one message is
-/// refused, none is added, and the error names its position.
+/// Sorts the messages by time and appends them to the group. Messages whose `id` was already
+/// migrated are skipped, so you can repeat a migration, even with different batches. Send the
+/// batches of a group one after the other, the oldest first. Nobody is notified, and nothing counts
+/// as unread. If one message is refused, none is added, and the error gives the refused message's
+/// position.
 #[utoipa::path(
     post, path = "/v1/groups/{group}/migrated-messages", request_body = MigrationBatch,
     params(GroupPath),
-    responses((status = 200, body = MigratedMessages, description = "The place of each message")),
+    responses((status = 200, body = MigratedMessages, description = "The `seq` of each message")),
 )]
 async fn migrate_messages(
     State(api): State<Arc<Api>>,

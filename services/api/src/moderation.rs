@@ -29,7 +29,7 @@ pub(crate) fn routes() -> OpenApiRouter<Arc<Api>> {
 #[derive(Debug, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct Mute {
-    /// How many seconds the member cannot post.
+    /// For how many seconds the member cannot post.
     #[schema(value_type = u64, minimum = 1)]
     seconds: u32,
 }
@@ -147,7 +147,7 @@ fn banned(row: Row, now_ms: u64) -> Option<(UserId, MemberValue)> {
 
 /// Ban a user from a group
 ///
-/// The user is removed and cannot return.
+/// The user is removed from the group and cannot rejoin it.
 #[utoipa::path(
     put, path = "/v1/groups/{group}/bans/{user}",
     params(GroupPath, UserPath),

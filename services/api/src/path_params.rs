@@ -15,7 +15,7 @@ pub(crate) struct GroupPath {
 #[derive(IntoParams)]
 #[into_params(parameter_in = Path)]
 pub(crate) struct UserPath {
-    /// The id of the user, or `sub:` and the `sub` of its tokens
+    /// The user's id, or `sub:` followed by their `sub`
     user: String,
 }
 
@@ -23,6 +23,6 @@ pub(crate) struct UserPath {
 #[derive(IntoParams)]
 #[into_params(parameter_in = Path)]
 pub(crate) struct MessagePath {
-    /// The number of the message
+    /// The message's sequence number
     seq: u64,
 }

@@ -26,16 +26,16 @@ pub(crate) fn routes() -> OpenApiRouter<Arc<Api>> {
     OpenApiRouter::new().routes(routes!(list_reactions))
 }
 
-/// The totals of a message's reactions and votes, and a page of the users behind them.
+/// The totals of a message's reactions and votes, and a page of the users who reacted or voted.
 #[derive(Debug, Default, Serialize, ToSchema)]
 pub(crate) struct ReactionList {
-    /// The count for each emoji, in the order in which they were first used.
+    /// The count for each emoji, ordered by the emoji's first use.
     reactions: Vec<ReactionTotal>,
     poll: Option<PollResult>,
     /// Up to 100 users who have reacted, or have voted in a poll that is not anonymous.
     users: Vec<ReactingUser>,
-    /// Further users may be missing, because the node stopped after examining 20,000 without
-    /// filling a page. The totals are complete.
+    /// The list `users` may be incomplete, because the node examined 20,000 users without filling a
+    /// page and stopped. The totals are complete.
     incomplete: bool,
     /// Pass this as `page` to get the next page. It is `null` on the last page.
     next: Option<String>,
@@ -58,7 +58,7 @@ pub(crate) struct PollResult {
     voters: u64,
     /// A user can choose several options.
     several: bool,
-    /// Nobody learns who has voted, and for what.
+    /// The poll hides who voted and what they chose.
     anonymous: bool,
     /// Nobody can vote any longer.
     closed: bool,
@@ -71,13 +71,15 @@ pub(crate) struct ReactingUser {
     /// The id of the user in your application.
     sub: Option<String>,
     emoji: Vec<String>,
-    /// The positions of the chosen options, from 0 on. Empty in an anonymous poll.
+    /// The zero-based indexes of the poll options that the user chose. The list is empty in an
+    /// anonymous poll.
     choices: Vec<u32>,
 }
 
 /// List the reactions and votes of a message
 ///
-/// A recalled message has no reactions. In an encrypted conversation, each emoji is empty.
+/// A recalled message has no reactions. In an encrypted conversation, each `emoji` is an empty
+/// string.
 #[utoipa::path(
     get, path = "/v1/groups/{group}/messages/{seq}/reactions",
     params(GroupPath, MessagePath, PageQuery),

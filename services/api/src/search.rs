@@ -25,16 +25,16 @@ pub(crate) fn routes() -> OpenApiRouter<Arc<Api>> {
 #[serde(deny_unknown_fields)]
 #[into_params(parameter_in = Query)]
 pub(crate) struct SearchQuery {
-    /// The query, with at most 1,000 characters. It has words and "phrases" that must all occur,
-    /// and the filters `from:NAME`, `in:NAME`, `has:media`, `has:file`, `has:link`, `has:poll`,
-    /// `before:2026-01-31`, `after:2026-01-31` (in UTC) and, with `as`, `from:me` and
-    /// `mentions:me`.
+    /// The query, at most 1,000 characters. A message must contain all its words and "quoted
+    /// phrases". The query can also have the filters `from:NAME`, `in:NAME`, `has:media`,
+    /// `has:file`, `has:link`, `has:poll`, `before:2026-01-31`, `after:2026-01-31` (dates in UTC).
+    /// With `as`, you can also use `from:me` and `mentions:me`.
     q: String,
     /// The id of the group in which to search. By default, all groups of the user in `as` are
     /// searched.
     group: Option<String>,
     /// Finds only what this user can read. The key needs the scope `as`, and `direct` to include
-    /// direct chats. Write `+` as `%2B`.
+    /// direct chats. Encode `+` as `%2B`.
     #[serde(rename = "as")]
     user: Option<String>,
     /// The value of `next` in the previous answer to the same request.
@@ -47,33 +47,35 @@ pub(crate) struct SearchQuery {
 /// A message that a search has found.
 #[derive(Debug, Serialize, ToSchema)]
 pub(crate) struct Hit {
-    /// The id of its group.
+    /// The id of the message's group.
     group: String,
     message: Entry,
-    /// The message has a word that differs from the query by a letter or two. Such hits come last,
-    /// and only if there are fewer than 10 exact hits.
+    /// The hit is a fuzzy match: a word differs from the query by one or two letters. Fuzzy matches
+    /// come last, and only if there are fewer than 10 other hits.
     similar: bool,
 }
 
-/// A page of hits. Messages with the exact words come first, and among them those with the words
-/// side by side. Other forms of the words follow, and then parts of longer words. Within each
-/// class, the newest message comes first.
+/// A page of hits. Hits are ranked in this order: the query's words as a phrase, the same words
+/// apart, other forms of the words, and longer words that contain them. Within each rank, the
+/// newest message comes first.
 #[derive(Debug, Serialize, ToSchema)]
 pub(crate) struct HitList {
     /// The hits. A page can have fewer than `limit` even if more pages follow.
     hits: Vec<Hit>,
     /// Pass this as `page` to get the next page. It is `null` on the last page.
     next: Option<String>,
-    /// Messages of groups with a home in these regions may be missing: no node with a complete index
-    /// has answered.
+    /// The home regions for which no node with a complete search index answered. Hits from their
+    /// groups may be missing.
     incomplete_regions: Vec<String>,
-    /// Old messages of these groups are in the archive, which no search covers.
+    /// The searched groups have old messages in the archive (S3 storage), which searches do not
+    /// cover.
     archived: bool,
 }
 
 /// Search messages
 ///
-/// You can search one group, or all groups of a user. A new message is found after a few seconds.
+/// You can search one group, or all groups of a user. A new message becomes searchable after a few
+/// seconds.
 #[utoipa::path(
     get, path = "/v1/search",
     params(SearchQuery),

@@ -91,16 +91,17 @@ pub(crate) struct NewSignal {
     /// The name of the signal, such as `heart`. At most 64 bytes.
     #[schema(min_length = 1)]
     name: String,
-    /// A number that is added to the other counts with this name. With `as`, at most 100.
+    /// A number to send. Clients receive the sum of the counts in concurrent signals with this
+    /// `name`. With `as`, the maximum is 100.
     count: Option<u32>,
-    /// A value of at most 1,024 bytes, in place of `count`. It replaces the sender's earlier value
-    /// with this name.
+    /// A string of at most 1,024 bytes, to send instead of `count`. It replaces the sender's
+    /// previous value for this `name`.
     value: Option<String>,
 }
 
 #[derive(Debug, Serialize, ToSchema)]
 pub(crate) struct ViewerCount {
-    /// The connections that have the group open, in all regions.
+    /// The number of connected clients that have the group open, in all regions.
     viewers: u64,
 }
 
@@ -108,7 +109,7 @@ pub(crate) struct ViewerCount {
 #[serde(deny_unknown_fields)]
 #[into_params(parameter_in = Query)]
 pub(crate) struct Typist {
-    /// The member who types, such as the user of your bot. The key needs the scope `as`. Write `+`
+    /// The member who types, such as the user of your bot. The key needs the scope `as`. Encode `+`
     /// as `%2B`.
     #[serde(rename = "as")]
     user: String,
@@ -118,16 +119,17 @@ pub(crate) struct Typist {
 #[serde(deny_unknown_fields)]
 #[into_params(parameter_in = Query)]
 pub(crate) struct ReadUpTo {
-    /// The number of the last message that the member has read. The default is the newest message.
+    /// The `seq` of the last message that the member has read. The default is the newest message.
     #[param(minimum = 1)]
     seq: Option<u64>,
 }
 
 /// Show that a member is typing
 ///
-/// The indicator lasts 6 seconds, or until you post as this user through the same node: repeat the
-/// request every 4 seconds. A user types in one group at a time, and counts as online meanwhile.
-/// Only members can type, in groups of up to 200.
+/// The indicator lasts 6 seconds, or until you post as this user through the same node. To keep it
+/// visible, repeat the request every 4 seconds. A user can be shown as typing in one group at a
+/// time, and appears online meanwhile. The user must be a member, and the group can have at most
+/// 200 members.
 #[utoipa::path(
     put, path = "/v1/groups/{group}/typing",
     params(GroupPath, Typist),
@@ -150,12 +152,12 @@ async fn show_typing(
 
 /// Send a signal
 ///
-/// Clients that have the group open get the signal within about a second, merged with others. It is
-/// not stored, and may be lost. A repeated request counts again.
+/// A signal is an ephemeral event, which is not stored and may be lost. Clients that have the group
+/// open get it within about a second, batched with other signals. A retry sends the signal again.
 #[utoipa::path(
     post, path = "/v1/groups/{group}/signals", request_body = NewSignal,
     params(GroupPath, Author),
-    responses((status = 204, description = "The node has taken the signal")),
+    responses((status = 204, description = "The node has accepted the signal")),
 )]
 async fn send_signal(
     State(api): State<Arc<Api>>,
@@ -183,8 +185,9 @@ async fn send_signal(
 
 /// Count the viewers of a group
 ///
-/// Members and watchers count, once for each connection. A member whom another user has added counts
-/// only after their first message. The viewers at a node that has failed count for some more seconds.
+/// Counts the connected clients that have the group open, including those of non-members. A member
+/// whom another user added is counted only after sending their first message. If a node fails, its
+/// clients stay in the count for a few seconds.
 #[utoipa::path(
     get, path = "/v1/groups/{group}/viewers",
     params(GroupPath),
@@ -203,14 +206,15 @@ async fn count_viewers(
 
 /// Mark messages as read by a member
 ///
-/// The mark never moves back. It also marks the user's mentions up to that message as read; posting
-/// in the user's name does not. Others see a receipt, unless the user has turned receipts off.
-/// Threads that are counted separately stay unread. The response comes once the mark is stored,
-/// after about a second. The key also needs the scope `as`.
+/// Moves the member's read position forward to `seq`, never backward. Mentions of the user up to
+/// `seq` become read too, which does not happen when you only post as the user. Other members see a
+/// read receipt, unless the user has turned receipts off. In a group with `threads_apart`, threads
+/// stay unread. The response comes once the position is stored, after about a second. The key also
+/// needs the scope `as`.
 #[utoipa::path(
     put, path = "/v1/groups/{group}/members/{user}/read",
     params(GroupPath, UserPath, ReadUpTo),
-    responses((status = 204, description = "The mark is stored")),
+    responses((status = 204, description = "The read position is stored")),
 )]
 async fn mark_read(
     State(api): State<Arc<Api>>,

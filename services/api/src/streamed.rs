@@ -39,24 +39,25 @@ pub(crate) fn routes() -> OpenApiRouter<Arc<Api>> {
 #[serde(deny_unknown_fields)]
 #[into_params(parameter_in = Query)]
 pub(crate) struct NewStream {
-    /// The user who writes. By default, the application writes in its own name. The key needs the
-    /// scope `as`. Write `+` as `%2B`.
+    /// Writes as this user, and requires the scope `as`. By default, your application is the
+    /// sender. Encode `+` as `%2B`.
     #[serde(rename = "as")]
     user: Option<String>,
-    /// The name of a bot that writes, at most 64 characters. You cannot combine it with `as`.
+    /// The sender name to show, at most 64 characters. You cannot combine it with `as`.
     bot: Option<String>,
-    /// The number of the message that this one answers. Its author can stop the answer.
+    /// The `seq` of the message to reply to. That message's author can stop the streamed reply.
     reply_to: Option<u64>,
-    /// The number of the message with which the thread begins.
+    /// The `seq` of the thread's first message.
     thread: Option<u64>,
 }
 
 /// A streamed text that has ended.
 #[derive(Debug, Serialize, ToSchema)]
 pub(crate) struct Streamed {
-    /// The number of the first message that holds the text.
+    /// The `seq` of the first message that contains the text.
     seq: u64,
-    /// The numbers of all messages that hold the text. A text of more than 60 KiB needs several.
+    /// The `seq` of each message that contains part of the text. A text over 60 KiB spans several
+    /// messages.
     seqs: Vec<u64>,
     /// How the text has ended: `finished`, or `stopped` if somebody has stopped or recalled it.
     streaming: String,
@@ -64,18 +65,19 @@ pub(crate) struct Streamed {
 
 /// Stream a message
 ///
-/// The body is plain text in UTF-8, at most 1 MiB. Send it in chunks: members see it grow. After 60
-/// KiB, it continues in a next message. The answer comes at the end of the body, or as soon as
-/// somebody stops the message. After an error, a lost connection or an hour without text, the
-/// message is marked as interrupted. Revoking the key, and disabling or banning the user, are such
-/// errors. The settings `stream_text_kib` and `stream_pause_seconds` change the size and the hour.
+/// The body is plain text in UTF-8, at most 1 MiB (the setting `stream_text_kib`). Send it in
+/// chunks, and members see the message grow. After each 60 KiB, the text continues in a new
+/// message. The node responds when the body ends or somebody stops the message. The message is
+/// marked as `interrupted` after an error, a lost connection, or an hour without text (the setting
+/// `stream_pause_seconds`). Revoking the API key, or disabling or banning the user, also interrupts
+/// the message.
 #[utoipa::path(
     post, path = "/v1/groups/{group}/streamed-messages",
     request_body(content = String, content_type = "text/plain"),
     params(
         GroupPath,
         NewStream,
-        ("Idempotency-Key" = Option<String>, Header, description = "A repeated request with the same key writes the same message from its beginning, unless that is finished or stopped. Of a long text, it writes the last message"),
+        ("Idempotency-Key" = Option<String>, Header, description = "A retry with the same value rewrites the first request's message from its beginning, unless that message is finished or stopped. If the text spans several messages, the retry rewrites only the last one"),
     ),
     responses((status = 201, body = Streamed, description = "The message has ended")),
 )]
@@ -232,7 +234,7 @@ async fn wait_for_refusal(api: &Api, application: &Application, author: &Author)
 /// Stop a streamed message
 ///
 /// The message keeps its text so far, and its writer is told to stop. With `as`, the user must be
-/// the writer, the member whom the message answers, or an admin.
+/// the writer, the author of the message that it replies to, or an admin.
 #[utoipa::path(
     post, path = "/v1/groups/{group}/messages/{seq}/stop",
     params(GroupPath, MessagePath, Author),

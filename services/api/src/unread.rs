@@ -21,11 +21,11 @@ pub(crate) fn routes() -> OpenApiRouter<Arc<Api>> {
     OpenApiRouter::new().routes(routes!(count_unread))
 }
 
-/// A page of the groups in which a user has something to read.
+/// A page of the groups in which a user has unread messages, mentions or threads.
 #[derive(Debug, Serialize, ToSchema)]
 pub(crate) struct UnreadList {
     groups: Vec<UnreadGroup>,
-    /// The ids of groups that cannot be reached now. They may have unread messages too.
+    /// The ids of groups that cannot be reached now. These groups may also have unread messages.
     unknown: Vec<String>,
     /// Pass this as `page` to get the next page. It is `null` on the last page.
     next: Option<String>,
@@ -37,21 +37,23 @@ pub(crate) struct UnreadGroup {
     id: String,
     /// The group is a direct chat of two users.
     direct: bool,
-    /// The number of unread messages, without recalled ones and those that the user has deleted.
+    /// The number of unread messages, excluding those that were recalled or that the user deleted.
     unread: u64,
-    /// The number of unread mentions of the user, and of replies to the user. Such a mention can be
-    /// in a read message, if an edit has added it or the user has posted without seeing it.
+    /// The number of unread mentions of the user, and of replies to the user. A mention in a read
+    /// message stays unread if an edit added it, or if the user posted without having seen it.
     mentions: u64,
-    /// The number of unread mentions of all members.
+    /// The number of unread messages that mention everybody.
     mentions_of_all: u64,
-    /// The number of followed threads with unread replies, in a group with `threads_apart`.
+    /// In a group with `threads_apart`, the number of threads that the user follows and that have
+    /// unread replies.
     threads: u64,
 }
 
 /// Count the unread messages of a user
 ///
-/// The key also needs the scope `as`, and sees direct chats only with `direct`. A request examines
-/// `limit` groups, so a page can be empty even if more pages follow.
+/// The key also needs the scope `as`, and the scope `direct` to include direct chats. A request
+/// examines `limit` groups and returns only those with something unread, so a page can be empty
+/// even if more pages follow.
 #[utoipa::path(
     get, path = "/v1/users/{user}/unread",
     params(UserPath, PageQuery),

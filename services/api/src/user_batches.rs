@@ -24,7 +24,8 @@ pub(crate) fn routes() -> OpenApiRouter<Arc<Api>> {
 #[derive(Debug, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct UserBatch {
-    /// The users, each with another `sub`. The setting `api_batch_users` allows 100 by default.
+    /// The users, each with a different `sub`. The setting `api_batch_users` limits their number
+    /// (100 by default).
     #[schema(value_type = Vec<NewUser>)]
     users: Vec<Value>,
 }
@@ -32,29 +33,29 @@ pub(crate) struct UserBatch {
 /// The result of a batch of users.
 #[derive(Debug, Default, Serialize, ToSchema)]
 pub(crate) struct SyncedUsers {
-    /// The users that are stored as you have sent them, in the order of the request.
+    /// The successfully stored users, in request order.
     users: Vec<User>,
     /// The users that could not be stored. The list is empty if the whole batch is stored.
     failed: Vec<FailedUser>,
 }
 
-/// A user of a batch that is not stored as you have sent it.
+/// A user whose creation or update failed.
 #[derive(Debug, Serialize, ToSchema)]
 pub(crate) struct FailedUser {
-    /// The position in the request, from 0.
+    /// The user's zero-based position in the request.
     index: usize,
-    /// The `sub` in the request, if it has one.
+    /// The `sub` that you sent for this user, if any.
     sub: Option<String>,
-    /// Why the user has failed. After a temporary error, some fields may be stored: send the user
-    /// again.
+    /// Why the user could not be stored. A temporary error can leave the user partly updated, so
+    /// send the user again.
     error: ErrorDetails,
 }
 
 /// Create or update many users
 ///
-/// Treats each user like `POST /v1/users`, and stores only what differs. A user that fails does not
-/// stop the others, and the status is still 200: check `failed`.
-#[utoipa::path(patch, path = "/v1/users", request_body = UserBatch, responses((status = 200, body = SyncedUsers, description = "The stored users, and those that have failed")))]
+/// Handles each user as `POST /v1/users` does, and writes only changed fields. If one user cannot
+/// be stored, the others still are. The status is 200 either way, so check `failed`.
+#[utoipa::path(patch, path = "/v1/users", request_body = UserBatch, responses((status = 200, body = SyncedUsers, description = "The stored users, and the failures")))]
 async fn sync_users(
     State(api): State<Arc<Api>>,
     Extension(application): Extension<Application>,

@@ -49,20 +49,20 @@ pub(crate) struct User {
     id: String,
     /// The name that others see. It is empty if the user has no name yet.
     name: String,
-    /// The user cannot connect.
+    /// The user is disabled and cannot connect.
     disabled: bool,
     /// The region that stores the user's profile and private data.
     region: String,
-    /// The jurisdiction of `region`, if the region has one.
+    /// The jurisdiction (data residency zone) of `region`, if any.
     #[serde(skip_serializing_if = "Option::is_none")]
     jurisdiction: Option<String>,
-    /// The id of the user in your application. It is missing for a user who was created by an older
-    /// version, until the user connects or you create them again.
+    /// The id of the user in your application. If an older Folkmoot release created the user, the
+    /// field is missing until they connect or you send them to `POST /v1/users`.
     #[serde(skip_serializing_if = "Option::is_none")]
     sub: Option<String>,
-    /// A value to put into the user's tokens as the claim `folkmoot_user`. The user can then sign
-    /// in at any node while the first region is unreachable. Only the response that creates the
-    /// user contains it.
+    /// A value to put into the user's tokens as the claim `folkmoot_user`. With it, the user can
+    /// sign in even while the cluster's first region, which stores the user directory, is
+    /// unreachable. Only `POST /v1/users` and `PATCH /v1/users` return it.
     #[serde(skip_serializing_if = "Option::is_none")]
     folkmoot_user: Option<String>,
     /// The id of the user's picture, if they have one. A new picture gets a new id.
@@ -71,11 +71,11 @@ pub(crate) struct User {
     /// The status line that others see, if the user has one.
     #[serde(skip_serializing_if = "Option::is_none")]
     status: Option<String>,
-    /// Your own data about the user, if there is any.
+    /// Your custom data about the user, if any.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<std::collections::BTreeMap<String, serde_json::Value>>)]
     data: Option<AppData>,
-    /// The user's kind, which decides what they may do. It is missing for the default kind.
+    /// The user's kind (permission class), such as `guest`. It is missing for the default kind.
     #[serde(skip_serializing_if = "Option::is_none")]
     kind: Option<String>,
     /// When the user loses all access, in milliseconds since 1970, if their access expires.
@@ -102,15 +102,15 @@ impl User {
     }
 }
 
-/// A user to create or update. Missing fields stay as they are.
+/// A user to create or update. Fields that you omit keep their values.
 #[derive(Debug, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct NewUser {
-    /// The id of the user in your application: the `sub` of its tokens. 1 to 512 bytes.
+    /// The user's id in your application and in their tokens, 1 to 512 bytes long.
     #[schema(min_length = 1)]
     sub: String,
-    /// The region that stores a new user. The default is this node's region. Users never move, so
-    /// the request fails with `already_exists` if the user lives in another region.
+    /// The home region of a new user, by default this node's region. If the user already has a
+    /// different home region, the request fails with `already_exists`.
     region: Option<String>,
     /// The name that others see. At most 64 characters. An empty name changes nothing.
     #[schema(max_length = 64)]
@@ -120,23 +120,23 @@ pub(crate) struct NewUser {
     /// The status line that others see, with at most 140 characters. The user can change it too.
     #[schema(max_length = 140)]
     status: Option<String>,
-    /// Replaces your own data: at most 1 KiB as JSON. `null` removes it. All users can read it, and
-    /// only this API changes it.
+    /// Replaces your custom data about the user (at most 1 KiB of JSON). `null` removes it. Other
+    /// users can read it; only this API can change it.
     #[serde(default)]
     #[schema(value_type = Option<std::collections::BTreeMap<String, serde_json::Value>>)]
     data: DataChange,
-    /// A kind from `folkmoot kind ls`. It replaces the user's current kind.
+    /// The user's new kind (permission class). `folkmoot kind ls` lists the kinds.
     kind: Option<String>,
     /// When the user loses all access, in milliseconds since 1970. 0 means never.
     until_ms: Option<u64>,
 }
 
-/// A change of a user. Missing fields stay as they are.
+/// A change of a user. Fields that you omit keep their values.
 #[derive(Debug, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct UserChange {
-    /// The name that others see, also in the groups in which the user has not chosen a nick. At most
-    /// 64 characters.
+    /// The name that others see, at most 64 characters. It does not replace a nickname that the
+    /// user chose for a group.
     #[schema(max_length = 64)]
     name: Option<String>,
     /// If true, the user's sessions end, and all nodes refuse the user's tokens.
@@ -144,12 +144,13 @@ pub(crate) struct UserChange {
     /// The status line that others see, with at most 140 characters. The user can change it too.
     #[schema(max_length = 140)]
     status: Option<String>,
-    /// Replaces your own data: at most 1 KiB as JSON. `null` removes it. All users can read it, and
-    /// only this API changes it.
+    /// Replaces your custom data about the user (at most 1 KiB of JSON). `null` removes it. Other
+    /// users can read it; only this API can change it.
     #[serde(default)]
     #[schema(value_type = Option<std::collections::BTreeMap<String, serde_json::Value>>)]
     data: DataChange,
-    /// A kind from `folkmoot kind ls`. An empty text selects the default kind.
+    /// The user's new kind (permission class), from `folkmoot kind ls`. An empty string selects the
+    /// default kind.
     kind: Option<String>,
     /// When the user loses all access, in milliseconds since 1970. 0 means never.
     until_ms: Option<u64>,
@@ -187,8 +188,8 @@ impl UserChange {
 
 /// Create or update a user
 ///
-/// The same `sub` always gives the same user, so you can repeat the request. A user also exists
-/// after its first connection.
+/// If a user with this `sub` exists, the request updates that user, so it is safe to repeat. A
+/// user's first connection also creates the user.
 #[utoipa::path(post, path = "/v1/users", request_body = NewUser, responses((status = 200, body = User, description = "The user")))]
 async fn create_user(
     State(api): State<Arc<Api>>,
@@ -234,7 +235,8 @@ async fn change_user(
 
 /// End all sessions of a user
 ///
-/// All nodes refuse the tokens that were issued until now. The user can connect with a new one.
+/// All nodes refuse the user's tokens that were issued before this request. The user can connect
+/// with a new token.
 #[utoipa::path(
     delete, path = "/v1/users/{user}/sessions",
     params(UserPath),

@@ -10,8 +10,8 @@ use crate::reference_page::Page;
 use crate::{Scope, operations};
 
 const INTRODUCTION: &str = "\
-Your server uses this API on the clients' port; [the guide](../integrations.md) shows how. Each node \
-serves the same description at `/v1/docs`, and for programs at `/v1/openapi.json`.";
+Nodes serve this API on the port that clients connect to; see [the guide](../integrations.md). \
+Each node also serves this reference at `/v1/docs`, and as OpenAPI at `/v1/openapi.json`.";
 
 #[test]
 fn the_reference_page_is_current() {
