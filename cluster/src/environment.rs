@@ -255,14 +255,14 @@ impl Stamps {
     }
 
     /// Releases the callers of [`Stamps::begun`]. Call it once the clock is known to be correct, or
-    /// no peer can tell.
+    /// no peer is able to check it.
     pub fn begin(&self) {
         self.begun.cancel();
     }
 
-    /// Waits for [`Stamps::begin`]. A node with a wrong clock must not give stamps: other nodes
-    /// would refuse them, and all later stamps too until real time catches up, because stamps
-    /// never go back.
+    /// Waits for [`Stamps::begin`]. A node with a wrong clock must not issue stamps: other nodes
+    /// would refuse them, and all later stamps too until real time catches up, because stamps never
+    /// go back.
     pub async fn begun(&self) {
         self.begun.cancelled().await;
     }

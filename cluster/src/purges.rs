@@ -56,7 +56,7 @@ impl Purges {
         self.proof.get()?.upgrade()
     }
 
-    /// Makes the caches of this node stop naming an erased person.
+    /// Records that a user is erased, so that the caches of this node no longer return that user.
     pub fn note_erased(&self, user: UserId) {
         self.erased.write().insert(user);
     }

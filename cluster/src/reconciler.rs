@@ -52,7 +52,8 @@ pub struct Reconciler {
     /// Maximum number of missing entries of a group that a follower fetches, unless `follow_all` is
     /// set. If it lacks more, it restarts with the newest entries.
     pub(crate) catch_up: u64,
-    /// The regions that this node may not store.
+    /// The regions whose data this node may not keep on disk because of their jurisdiction, each
+    /// with where this node has its copies now.
     pub(crate) abroad: parking_lot::Mutex<BTreeMap<RegionId, CopiesAbroad>>,
     pub(crate) cuts: Arc<CutProgress>,
     pub(crate) blocking: Arc<dyn Blocking>,

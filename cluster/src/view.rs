@@ -1,6 +1,6 @@
-//! This node's view of the cluster: the state of the meta shard, the members that gossip
-//! reports, and the homes of groups that moved. The meta state is agreed on by consensus;
-//! gossip only gives hints.
+//! This node's view of the cluster: the state of the meta shard, the members that gossip reports,
+//! and the homes of groups that moved. The meta state is agreed on by consensus; gossip only gives
+//! hints. A group's *home* is the shard that commits its changes.
 
 mod node_keys;
 #[cfg(test)]
@@ -256,7 +256,8 @@ impl ClusterView {
         self.leaders.read().get(&shard).copied()
     }
 
-    /// The leader of a shard or another living voter: each has the complete state.
+    /// A live voter of a shard, preferably its leader. Any voter has the complete state. `None` if
+    /// no voter is alive.
     #[must_use]
     pub fn voter(&self, shard: ShardId) -> Option<NodeId> {
         let placement = self.placement();

@@ -166,8 +166,9 @@ pub fn judge_by_role(
     )
 }
 
-/// Whether a sign-in at `made_ms` is older than the person's role. If so, the marks on the role may
-/// not show that the sign-in has ended, because they are deleted when a role is removed.
+/// Whether a sign-in at `made_ms` is older than the person's role. If so, the marks on the role
+/// (its records of disablings and sign-outs) may not show that the sign-in has ended, because these
+/// marks are deleted when a role is removed.
 #[must_use]
 pub fn predates_role(state: &MetaState, user: UserId, made_ms: u64) -> bool {
     let record = role_record(state, &user.to_bytes());

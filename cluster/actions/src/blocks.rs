@@ -79,8 +79,8 @@ fn has_alerts<H: HeadCounters>(state: &ReadState<H>) -> bool {
         || state.inbox.as_deref().is_some_and(has_others)
 }
 
-/// The seqs of the last `counted` mentions, and of the other unread ones: the newest, if there are
-/// many.
+/// The seqs of a group's unread mentions: the last `counted` of `inbox.mentions`, and those in
+/// edits, threads and `inbox.unread`. Returns only the newest `MENTIONS_KEPT` of all these.
 fn unread_mentions(inbox: &GroupInbox, counted: usize) -> BTreeSet<u64> {
     let latest = inbox.mentions.iter().rev().take(counted);
     let threads = inbox.threads.iter();

@@ -176,7 +176,8 @@ impl Conversations<'_> {
         }
     }
 
-    /// The unread counts of `groups`. Adds those that cannot be read to `missing` instead.
+    /// Reads the unread counts of `groups`. A group that cannot be read goes into `missing`
+    /// instead.
     async fn counts(
         &self,
         groups: &[GroupId],
@@ -196,8 +197,8 @@ impl Conversations<'_> {
         groups.zip(counts).collect()
     }
 
-    /// The times of the groups that match the filter and `query`, the newest one first. Adds the
-    /// groups that cannot be read to `missing`.
+    /// Finds the groups that match the filter and `query`, each with the time by which it is
+    /// sorted, the newest first. Adds the groups that cannot be read to `missing`.
     async fn select(
         &self,
         groups: &[GroupId],

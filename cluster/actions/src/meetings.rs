@@ -95,7 +95,8 @@ fn is_near(one: &Place, other: &Place) -> bool {
 }
 
 impl Meeting {
-    /// Removes the people who have gone. Returns whether the meeting continues.
+    /// Removes the people who have not entered the group and have not asked for `MEETING_PRESENCE`.
+    /// Returns whether the meeting continues: it has people, and its group has not closed.
     fn continues(&mut self, now: Duration) -> bool {
         let since = now.saturating_sub(limits::MEETING_PRESENCE);
         self.people

@@ -34,7 +34,7 @@ pub(crate) enum SnapshotData {
         view: Arc<dyn Read>,
         ranges: Vec<Range>,
     },
-    /// The state of another replica, received and stored on this disk.
+    /// The state of another replica, which this replica has received and stored on its disk.
     Received(ReceivedSnapshot),
     /// No state: only marks up to where the log may be purged.
     Mark,
@@ -59,12 +59,12 @@ pub(crate) struct Applier {
     machine: Mutex<Box<dyn Machine>>,
     /// The last log id and the membership that have been written to the state store.
     applied: SnapshotMeta,
-    /// The size at which a batch of effects is written.
+    /// The size in bytes at which a batch of effects is written.
     max_bytes: usize,
     gate: ClosedFlag,
     /// See [`RaftShard::apply_time`](crate::RaftShard::apply_time).
     pub(crate) apply_nanos: Arc<AtomicU64>,
-    /// The start of the work that `apply_nanos` does not include yet.
+    /// When the applier began the work whose duration is not yet added to `apply_nanos`.
     busy_since: Instant,
 }
 

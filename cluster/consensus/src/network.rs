@@ -102,7 +102,8 @@ fn broken(error: &io::Error) -> RpcError {
 }
 
 impl PeerClient {
-    /// Tells the link that the peer has its vote of `term`, and its log up to `index`, on disk.
+    /// Reports to the link that the peer has stored on disk its vote of `term`, and its log up to
+    /// `index`.
     fn saw(&self, term: u64, index: u64) {
         let (to, shard) = (self.to, self.network.shard);
         self.network.link.saw(to, shard, Mark { term, index });

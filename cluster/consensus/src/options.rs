@@ -30,7 +30,8 @@ pub enum ConsensusError {
 }
 
 impl From<std::io::Error> for ConsensusError {
-    /// The codec and the writes of records report their failures as I/O errors.
+    /// Converts an I/O error, which is how the codec and the writes of records report their
+    /// failures.
     fn from(error: std::io::Error) -> Self {
         Self::Damaged(error.to_string())
     }

@@ -71,7 +71,7 @@ pub fn is_installing(shard: ShardId, state: &dyn Read) -> Result<bool, Consensus
 /// only after the change of voters that removed the replica was committed. The changes in
 /// `batch` are written atomically with the deletion in the state store.
 ///
-/// The log goes first. A crash in between leaves a state without a log, like that after a
+/// The log is deleted first. A crash in between leaves a state without a log, like that after a
 /// snapshot, and the tombstone binds this replica.
 ///
 /// # Errors

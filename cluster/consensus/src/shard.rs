@@ -48,7 +48,8 @@ pub struct RaftShard {
     counters: Arc<SnapshotCounters>,
     pub(crate) leader: watch::Receiver<Option<NodeId>>,
     failed: watch::Receiver<Option<String>>,
-    /// A requested purge waits while it would delete entries after this one.
+    /// The index after which a backup still needs the entries. A requested purge waits while it
+    /// would delete such entries.
     kept_after: AtomicU64,
     /// The highest index up to which a purge has been requested.
     purge_wanted: AtomicU64,
@@ -193,7 +194,7 @@ impl RaftShard {
         }
     }
 
-    /// If this replica is the only voter, it leads again at once.
+    /// Makes this replica the leader at once if it is the only voter.
     async fn lead_if_alone(&self) -> Result<(), ConsensusError> {
         let metrics = self.raft.metrics();
         let alone = {

@@ -115,7 +115,8 @@ impl SharedHeartbeat {
         }
     }
 
-    /// The shards that the node does not confirm. `None`: it gave no valid answer.
+    /// Sends the heartbeat with these log `ends` to the node `to`. Returns the ids of the shards
+    /// that the node does not confirm, or `None` if it gave no valid answer.
     async fn call(&self, to: NodeId, ends: &[LogEnd], deadline: Duration) -> Option<Vec<u32>> {
         let kind = Kind::SharedHeartbeat as u32;
         let message = proto::RaftMessage {

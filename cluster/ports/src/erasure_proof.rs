@@ -1,4 +1,6 @@
-//! What an erasure needs of the program around the cluster: its backup, its files and its audit log.
+//! What an erasure needs of the program around the cluster: its backup, its files and its audit
+//! log. An *erasure* deletes a person's data. Its *sweep* is the task that removes the data from
+//! all groups.
 
 use async_trait::async_trait;
 use folkmoot_wire::{Fault, UserId};

@@ -1,5 +1,6 @@
 //! What edges and the homes of users tell each other about presence. `folkmoot_actions::presence`
-//! has both sides.
+//! has both sides. An *edge* is a node that serves clients. A user's *home* is the leader of the
+//! user's shard.
 
 use folkmoot_wire::{GroupId, ShardId, UserId};
 

@@ -14,7 +14,7 @@ pub use folkmoot_chat::PUSH_TOKEN_REALM;
 pub enum Connected {
     /// The user has a session in use, or lost one some seconds ago.
     InUse,
-    /// The user has turned away from all sessions, or has none.
+    /// The user has no session, or all their sessions are connected but not in use.
     Away,
     /// This node has only recently become the leader of the user's home, and some nodes have not
     /// reported yet.

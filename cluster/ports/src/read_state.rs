@@ -196,8 +196,9 @@ impl<H: HeadCounters> ReadState<H> {
         }
     }
 
-    /// The numbers of unread mentions outside threads: by name, and of all. Without the inbox, they
-    /// are those in the messages after the cursor, of which the user has `unread`.
+    /// Counts the unread mentions outside threads, as
+    /// `(mentions by name, mentions of all members)`. Without the inbox, counts the mentions after
+    /// the cursor, each capped at `unread`, the number of unread messages.
     #[must_use]
     pub fn mention_counts(&self, unread: u64) -> (u64, u64) {
         let at_all = self.unread_at_all();

@@ -30,7 +30,8 @@ pub fn is_paused(state: &MetaState) -> bool {
     !setting(state, PAUSED).is_empty()
 }
 
-/// When the cluster went live after its last restore; 0: never. This is its fencing token.
+/// When the cluster went live after its last restore, in milliseconds since 1970; 0: never. The
+/// time serves as the cluster's fencing token.
 #[must_use]
 pub fn live_since_ms(state: &MetaState) -> u64 {
     setting(state, LIVE_SINCE).parse().unwrap_or(0)
@@ -73,8 +74,8 @@ fn first_new_node(state: &MetaState) -> u32 {
     setting(state, FIRST_NEW_NODE).parse().unwrap_or(0)
 }
 
-/// The node that has the files which were uploaded to `node`. A restore gives all files to the
-/// founder.
+/// The node that now stores the files which were uploaded to `node`. A restore gives all files to
+/// the founder, the first node of the restored cluster.
 #[must_use]
 pub fn owner_of_files(state: &MetaState, node: NodeId) -> NodeId {
     match node.0 < first_new_node(state) {

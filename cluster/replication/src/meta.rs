@@ -272,7 +272,8 @@ fn register(state: &mut MetaState, now: u64, register: RegisterNode) -> Result<u
     Ok(id)
 }
 
-/// Before version 18, the apply versions of nodes are not recorded. From then on, they are.
+/// The apply version to store in a node's record: the one that the node reports, or 0 while the
+/// meta shard is below apply version 18, which began to record it.
 fn recorded_version(state: &MetaState, node: &NodeRecord) -> u32 {
     match supports(state, folkmoot_wire::version::APPLY_18) {
         true => node.apply_version,

@@ -1,5 +1,6 @@
-//! Finds the shard of a group, user or slot, and the voters of a shard, in the
-//! state of the meta shard.
+//! Finds the shard of a group, user or slot, and the voters of a shard, in the state of the meta
+//! shard. Each id of a group or user contains a *slot* number, and a shard owns a range of a
+//! region's slots.
 
 pub mod outage;
 pub mod overload;
@@ -136,7 +137,8 @@ impl From<&ShardRecord> for Shard {
     }
 }
 
-/// [`Placement::keeper`], for a state without an index.
+/// Like [`Placement::keeper`], but reads the `state` itself: the region that holds the shards of
+/// the region `id`.
 fn keeper(state: &MetaState, id: RegionId) -> Option<&RegionRecord> {
     let with_id = |id: u32| state.regions.iter().find(|region| region.id == id);
     let region = with_id(u32::from(id.0))?;
@@ -266,7 +268,7 @@ impl Placement {
         lost.any(|lost| Some(lost.region) == region && lost.has_slot_of(group))
     }
 
-    /// The latest of the lost shards that had the slot of a group. The group may have been in it, or
+    /// The latest lost shard that owned the group's slot. That shard may have stored the group, or
     /// the only redirect to the group's home.
     #[must_use]
     pub fn last_loss_for(&self, group: &GroupId) -> Option<ShardId> {

@@ -98,7 +98,7 @@ impl Rehoming {
         }
     }
 
-    /// The group and the epoch of the move.
+    /// The group that is being moved, and the epoch that identifies this move.
     #[must_use]
     pub fn of(&self) -> (GroupId, u64) {
         (self.group, self.epoch)

@@ -16,14 +16,14 @@ use crate::replica::slot_ownership::OwnedSlots;
 /// Current counts of this node, for metrics and reports.
 #[derive(Debug)]
 pub struct Figures {
-    /// Shards whose lease had expired at the last check.
+    /// Number of shards whose lease had expired at the last check.
     pub expired_leases: usize,
     /// Number of tentative messages that this node stores or shows. Such messages wait for the
     /// unreachable home of their group.
     pub tentative: usize,
     /// Named counters of what has happened to tentative messages since the node started.
     pub tentative_counts: [(&'static str, u64); 3],
-    /// Online users in the shards that this node leads.
+    /// Number of online users in the shards that this node leads.
     pub online: usize,
     /// Since when the shards that this node leads have held expired data, in milliseconds since
     /// 1970.

@@ -23,7 +23,7 @@ pub(super) struct StatusReporter {
     pub(super) started_ms: u64,
     pub(super) clock_sync: Arc<ClockSync>,
     pub(super) vote_eligibility: Arc<VoteEligibility>,
-    /// Set when the cluster starts.
+    /// The edge (the side of this node that serves clients). Set when the cluster starts.
     pub(super) edge_port: OnceLock<Weak<dyn EdgePort>>,
     pub(super) events: Arc<EventProgress>,
     /// Cancelled when a clean stop begins.

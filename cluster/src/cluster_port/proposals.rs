@@ -1,4 +1,6 @@
 //! Proposes the commands of sessions, or accepts them as tentative while their home is unreachable.
+//! A *tentative* message is stored and shown in this region until its *home*, the shard that
+//! commits the group's changes, can commit it.
 
 use std::pin::pin;
 

@@ -1,5 +1,5 @@
 //! Streams of pushes: one from each upstream, with a subscription for each shard that this node
-//! follows there.
+//! follows there. An *upstream* is a node from which this one receives the changes of a shard.
 
 #[cfg(test)]
 mod tests;

@@ -1,5 +1,7 @@
-//! Follows a shard without a vote. This driver of the follower core chooses the upstream, keeps
-//! the stream open, writes what it receives, and fetches what is missing.
+//! Follows a shard without a vote. This driver of the follower core chooses the upstream, keeps the
+//! stream open, writes what it receives, and fetches what is missing. The *upstream* is the node
+//! from which this one receives the shard. Of a group that is wanted *in full*, the follower gets
+//! the entries and rows, and not only the *head* (the summary of its state).
 
 mod names;
 #[cfg(test)]
@@ -127,7 +129,7 @@ pub fn start(parts: FollowParts) -> FollowHandle {
 
 struct FollowTask {
     parts: FollowParts,
-    /// Knows which groups this node wants now.
+    /// The handle of this follower, which has the groups that this node currently wants in full.
     requests: FollowHandle,
     /// The followed slots that the upstream still has.
     upstream_slots: Arc<SlotOwnership>,

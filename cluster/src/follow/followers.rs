@@ -1,5 +1,5 @@
 //! Handles for the followers of this node, with the groups that they follow in full and their
-//! progress.
+//! progress. A *follower* copies a shard from another node, its *upstream*, without being a voter.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -164,8 +164,9 @@ impl FollowHandle {
         wanted.iter().filter_map(known).collect()
     }
 
-    /// No longer follows a group in full. The request is dropped when the queue is full:
-    /// following one group too many does no harm on disk, and a follower in memory catches up on it.
+    /// Stops following a group in full. The request is dropped when the queue is full: following
+    /// one group too many does no harm on disk, and a follower that keeps its replicas in memory
+    /// makes up for the lost request.
     pub fn unwant(&self, group: GroupId) {
         if !self.all_groups {
             self.wanted.lock().remove(&group);
@@ -231,7 +232,8 @@ impl Followers {
         self.wanted.lock().remove(group)
     }
 
-    /// The shard from which the edge wants a group.
+    /// The shard from which the edge wants a group in full. `None` if the edge does not want the
+    /// group.
     #[must_use]
     pub fn wanted_of(&self, group: &GroupId) -> Option<ShardId> {
         self.wanted.lock().get(group).copied()

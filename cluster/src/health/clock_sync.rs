@@ -171,7 +171,8 @@ impl ClockSync {
         state.samples.values().any(|sample| is_too_far(off(sample)))
     }
 
-    /// The worst problem of the node's time.
+    /// The worst problem of this node's time, stamps or system clock. `None` if there is no
+    /// problem.
     #[must_use]
     pub fn trouble(&self, stamps: &Stamps) -> Option<ClockProblem> {
         if let Some(off) = self.off().filter(|off| is_too_far(*off)) {

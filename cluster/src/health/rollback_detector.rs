@@ -89,7 +89,7 @@ pub struct RollbackDetector {
     /// When the current start happened, by the caller's monotonic clock.
     begun: Duration,
     answers: BTreeMap<NodeId, Answer>,
-    /// The nodes that know this start.
+    /// The nodes that have recorded the current start of this node.
     aware_of_start: BTreeSet<NodeId>,
     /// The evidence that the folder is an old one, and when it was found.
     older: Option<(Older, Duration)>,

@@ -3,7 +3,8 @@
 //! files, in the write-ahead log, and in the Raft logs.
 //!
 //! The local replica of a group that no client has open receives no recalls or cuts, so this also
-//! brings such replicas up to date.
+//! brings such replicas up to date. A *recall* deletes a message for everybody, and a *cut* deletes
+//! expired entries.
 
 mod catch_up;
 mod full;

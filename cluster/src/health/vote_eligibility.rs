@@ -127,7 +127,8 @@ impl VoteEligibility {
         }
     }
 
-    /// Whether every replica votes and has caught up.
+    /// Whether no replica waits to start and, if the data folder was an old one, all replicas have
+    /// caught up.
     fn is_settled(&self) -> bool {
         let state = self.state.lock();
         let caught_up = state.detector.older().is_none() || state.caught_up == state.cleared;

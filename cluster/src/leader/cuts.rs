@@ -370,7 +370,8 @@ impl Cuts {
         }
     }
 
-    /// The group's home record in this shard. `None` if the group has never moved.
+    /// The group's home record (the state of its move between shards) in this shard. `None` if the
+    /// group has never moved.
     pub(super) fn home(&self, group: &GroupId) -> Result<Option<StoredHome>, StoreError> {
         match self.voter.extent.kept().moves {
             true => home_record(&*self.shared.store, self.voter.id, group),

@@ -19,7 +19,8 @@ use crate::shared::Shared;
 /// being made.
 const EVERY: Duration = Duration::from_secs(10);
 
-/// Runs for ever. Does nothing in a cluster that never had limits or holds.
+/// Erases uncovered copies in the records that this node leads, and never returns. Does nothing in
+/// a cluster that never had retention limits or holds.
 pub(crate) async fn run(shared: Arc<Shared>, port: Arc<NodePort>) {
     let mut walks: BTreeMap<GroupId, Walk> = BTreeMap::new();
     loop {

@@ -28,7 +28,7 @@ use crate::shared::Shared;
 
 /// Time between two attempts.
 const TRY_EVERY: Duration = Duration::from_secs(5);
-/// The rows that name a user who may have no entry in the log.
+/// The kinds of rows that can refer to a user who has no entry in the group's log.
 const ROWS_OF_USERS: [RowKind; 4] = [
     RowKind::Member,
     RowKind::Applicant,
@@ -167,7 +167,7 @@ fn current_member(found: Row) -> Option<UserId> {
     member_in(found).and_then(|(user, member)| is_member(&member).then_some(user))
 }
 
-/// The user who has left data in a row.
+/// The user whose data a row contains, if any.
 fn author(found: Row) -> Option<UserId> {
     match (RowKey::from_slice(&found.key).ok()?, found.value) {
         // An admin can ban an id that nobody has. Such a row has no nick.

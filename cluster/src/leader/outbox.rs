@@ -246,7 +246,7 @@ fn may_have_personal_text(delivery: &Pending) -> bool {
 #[derive(Debug, Default)]
 struct Acknowledged {
     up_to: u64,
-    /// `None`: no delivery waits for its acknowledgement.
+    /// When the next acknowledgement is due. `None` if no delivery waits for one.
     due: Option<Instant>,
 }
 

@@ -1,7 +1,7 @@
 //! Moves groups out of a shard, at the shard's leader. The state machine of a move is in
-//! `folkmoot_replication::rehome`: this module reads and proposes what it asks for, and
-//! cancels a move that takes too long. After the loss of a shard, it also renews the redirects to
-//! the groups that have moved into this one.
+//! `folkmoot_replication::rehome`: this module reads and proposes what it asks for, and cancels a
+//! move that takes too long. After the loss of a shard, it also renews the redirects to the groups
+//! that have moved into this one. A group's *birth shard* is the shard in which it was created.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -134,8 +134,10 @@ impl Rehomer {
             || self.due_announcement(record).is_some()
     }
 
-    /// The command that tells the birth shard of a group's home, and the lost shard that makes it
-    /// necessary: that shard may have been the birth shard, or a former home that had yet to tell it.
+    /// The command that reports a group's current home to its birth shard (the shard in which it
+    /// was created), and the id of the lost shard that makes this report necessary. The lost shard
+    /// may have been the birth shard, or a former home that had not reported the move yet. `None`
+    /// if no report is due.
     fn due_announcement(&self, record: &HomeRecord) -> Option<(Command, ShardId)> {
         let placement = self.shared.view.placement();
         let lost = placement.last_loss_for(&record.group)?;
@@ -237,7 +239,8 @@ impl Rehomer {
         Ok(None)
     }
 
-    /// Whether a move crosses a border. A jurisdiction may have been set after the move began.
+    /// Whether moving `group` from the shard `from` to the shard `to` would leave or enter a
+    /// jurisdiction. A jurisdiction may have been set after the move began.
     fn crosses_border(&self, from: &Shard, group: &GroupId, to: ShardId) -> bool {
         let placement = self.shared.view.placement();
         let to = placement.shard_since(to, group);

@@ -140,7 +140,8 @@ impl Connection for Tunnel {
         self.below.kind()
     }
 
-    /// Does not wait for the answer of the other end. The first `recv` reads it.
+    /// Opens a stream through the tunnel, without waiting for the destination's answer. The first
+    /// `recv` reads that answer.
     async fn open(&self) -> Result<FramedStream> {
         if self.end.over.is_cancelled() {
             return Err(self.end.ended().await);
@@ -158,8 +159,8 @@ impl Connection for Tunnel {
         }
     }
 
-    /// Only waits until the tunnel closes. The other end never opens a stream on a tunnel: it uses
-    /// its own path to this node.
+    /// Waits until the tunnel closes, and returns `None`. The other end never opens a stream on a
+    /// tunnel: it uses its own path to this node.
     async fn accept(&self) -> Result<Option<FramedStream>> {
         self.closed().await;
         Ok(None)

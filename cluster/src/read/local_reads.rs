@@ -1,4 +1,5 @@
-//! Reads groups from the store of this node, for the edge and for other nodes.
+//! Reads groups from the store of this node, for the edge and for other nodes. A *head* summarizes
+//! the state of a group: its last entry, its version and the digest of its rows.
 
 #[cfg(test)]
 mod tests;

@@ -1,5 +1,6 @@
 //! Reads pages of a log: the entries of the local replica and, if it lacks the oldest entries,
-//! those that were fetched from the home or loaded from the archive.
+//! those that were fetched from the home or loaded from the archive. A *cut* deletes the expired
+//! entries at the start of a log. The *chain* is the log's running hash.
 
 use folkmoot_ports::{LogRange, refusal};
 use folkmoot_storage::{Place, archive, log};

@@ -1,4 +1,5 @@
-//! Decides where to read a group: in the local replica, if it is up to date, or at the home.
+//! Decides where to read a group: in the local replica, if it is up to date, or at the home. A
+//! group's *home* is the shard that commits its changes, and its *head* summarizes its state.
 
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -288,8 +289,9 @@ impl ReadRouter {
         }
     }
 
-    /// Waits until the local head satisfies `far`. Also returns `Ok` without that, after
-    /// [`limits::RPC_DEADLINE`] or if the shard has no change feed on this node.
+    /// Waits until the local head satisfies the condition `far`. Also returns `Ok` if the condition
+    /// is still false after [`limits::RPC_DEADLINE`], or if the shard has no change feed on this
+    /// node.
     async fn wait_for(
         &self,
         shard: &Shard,
@@ -316,7 +318,7 @@ impl ReadRouter {
     }
 }
 
-/// Asks a voter of `shard` for the head of a group.
+/// Builds the request that asks a voter of `shard` for the head of a group.
 pub(crate) fn head_request(shard: &Shard, group: &GroupId) -> node_request::Request {
     node_request::Request::FetchHead(FetchHead {
         group: group.to_bytes(),
@@ -541,8 +543,9 @@ impl ReadRouter {
         self.follow(shard, group, before).await
     }
 
-    /// Refuses a new replica while the memory for groups from abroad is full. A self group is always
-    /// followed, because its sessions learn from it that their user was disabled.
+    /// Refuses a new replica of a group from another jurisdiction while the memory for such groups
+    /// is full. A user's self group is always accepted, because the user's sessions learn from it
+    /// that the user was disabled.
     fn check_memory(&self, shard: &Shard, group: &GroupId) -> Result<(), Fault> {
         let is_full = self.memory.keeps(shard.region) && self.memory.is_full();
         if !is_full || group.self_user().is_some() || self.local_head(shard, group)?.is_some() {

@@ -17,14 +17,16 @@ use crate::deps::StartError;
 /// Where this node has the copies of a region that it may not store.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum CopiesAbroad {
-    /// On disk, until the node's replicas of the region have moved home.
+    /// On disk, until this node's replicas of the region have moved to nodes in the region's
+    /// jurisdiction.
     StillOnDisk,
     InMemory,
 }
 
 impl Reconciler {
-    /// Whether the followers of a region replicate every group. Abroad they never do, not even on
-    /// disk, because their relay may have the region in memory already.
+    /// Whether this node's followers replicate every group of a region. Never for a region that
+    /// this node may not store, even while its copies are still on disk, because the relay that
+    /// they follow may have the region in memory already.
     pub(super) fn follows_all_of(&self, region: RegionId) -> bool {
         self.follow_all && !self.abroad.lock().contains_key(&region)
     }

@@ -1,5 +1,6 @@
-//! One feed for each shard: it sends changes to the sessions of this node, and to the nodes
-//! that follow the shard through this one.
+//! One feed for each shard: it sends changes to the sessions of this node, and to the nodes that
+//! follow the shard through this one. A *head* summarizes the state of a group: its last entry, its
+//! version and the digest of its rows.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, OnceLock};

@@ -246,7 +246,9 @@ impl MetaShard {
         answer.is_some()
     }
 
-    /// As [`MetaShard::ask`] with a long wait, but takes the state from the relay if possible.
+    /// Polls `voter` for a newer meta state with a long wait, but fetches the state itself from the
+    /// relay if possible. Returns whether there was a newer state, or `None` if the voter did not
+    /// answer.
     async fn poll(&self, peers: &RpcClient, voter: NodeId) -> Option<bool> {
         let only_version = self.relay().is_some();
         let reply = request(peers, voter, self.version(), POLL, only_version).await?;
@@ -301,7 +303,8 @@ impl MetaShard {
         self.adopt(request(peers, node, self.version(), wait, false).await?)
     }
 
-    /// Takes the state in a reply. Returns whether it was newer, or `None` for another reply.
+    /// Adopts and saves the meta state in a reply if it is newer than this node's. Returns whether
+    /// it was newer, or `None` if the reply has no meta state.
     fn adopt(&self, reply: node_reply::Reply) -> Option<bool> {
         let node_reply::Reply::Meta(state) = reply else {
             return None;

@@ -1,6 +1,7 @@
-//! The slots that a replica has: those of the state that it has applied. During a split, a
-//! replica that is behind the placement still has the slots that move to the new shard. Until
-//! it has applied the split, no other replica on this node may have them.
+//! The slots that a replica has: those of the state that it has applied. During a split, a replica
+//! that is behind the placement still has the slots that move to the new shard. Until it has
+//! applied the split, no other replica on this node may have them. Each group's id contains a
+//! *slot* number, and a shard owns a range of slots.
 
 #[cfg(test)]
 mod tests;

@@ -499,8 +499,8 @@ impl RpcServer {
             .moved(shard, group, self.shared.local_replicas.kept(shard.id))
     }
 
-    /// Answers with the head, the read cursor and the mentions of one user in each of several
-    /// groups, or with their newest messages.
+    /// Answers `fetch` for each of its groups: with the head, and the user's read cursor and
+    /// mentions, or with the newest message if `fetch.activity` is set.
     fn standings(&self, fetch: &FetchStandings) -> Reply {
         if fetch.groups.len() > crate::cluster_port::read_states::groups_per_request(fetch.inbox) {
             return Err(Code::TooLarge.into());

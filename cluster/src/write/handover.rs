@@ -217,8 +217,9 @@ impl StoreAndForward {
         }
     }
 
-    /// Settles the tentative messages that have a final outcome, and tells the region. Returns the
-    /// groups whose messages have none yet, because the groups are moving or may have another home.
+    /// Settles (removes and shows the outcome of) the tentative messages that have a final outcome,
+    /// and reports this to the region's other nodes. Returns the groups whose messages have no
+    /// outcome yet, because the groups are moving or may have another home.
     async fn handle_outcomes(
         &self,
         shard: ShardId,
@@ -341,7 +342,7 @@ impl StoreAndForward {
         }
     }
 
-    /// Has the node `to` store these messages, and records that it has them.
+    /// Sends these messages to the node `to` for it to store, and records that it has them.
     async fn give(
         &self,
         to: NodeId,

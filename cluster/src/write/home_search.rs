@@ -1,7 +1,9 @@
 //! Finds the home of a group after a shard was lost with its region.
 //!
 //! Redirects cannot prove that the group was lost too. It may have left the lost shard before the
-//! birth shard heard of that move, or the lost shard may have been the birth shard itself.
+//! birth shard heard of that move, or the lost shard may have been the birth shard itself. A
+//! group's *home* is the shard that commits its changes; its *birth shard* is the one in which it
+//! was created.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -2,7 +2,8 @@
 //!
 //! The decision is based on the local replica, which may be outdated, and on the messages accepted
 //! so far. Only the home can refuse a message for good, so a sender without permission gets an
-//! error that allows a retry.
+//! error that allows a retry. An accepted message is *tentative* until the group's *home*, the
+//! shard that commits its changes, has answered it.
 
 use folkmoot_chat::{check_encrypted, may_post, may_set, must_wait};
 use folkmoot_crdt::hlc::Hlc;

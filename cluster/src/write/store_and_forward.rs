@@ -476,7 +476,7 @@ impl StoreAndForward {
     }
 }
 
-/// Builds an entry without a position in the log.
+/// Builds the entry that shows a tentative message to clients. It has no position in the log yet.
 fn entry(tentative: &Tentative, nick: &str) -> SealedEntry {
     let append = &tentative.append;
     let header = EntryHeader {

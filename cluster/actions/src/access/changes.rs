@@ -142,7 +142,8 @@ pub(super) fn explain_failed_sign_out(change: Change, fault: Fault) -> Fault {
     Fault { detail, ..fault }
 }
 
-/// Lets the meta shard keep a disabling that the home has missed. Returns the error for the caller.
+/// Records in the meta shard a disabling that the person's home has missed, so that the home can
+/// apply it later. Returns the error for the caller.
 async fn defer_disabling(cluster_port: &dyn ClusterPort, mark: MarkPerson, missed: Fault) -> Fault {
     let user = mark.user.clone();
     let is_kept = || is_disabling(cluster_port.placement().state(), &user);

@@ -1,5 +1,6 @@
 //! Copies reported files into their moderation cases. Until a file is copied, an `AwaitedFile` row
-//! keeps the node that owns it from deleting it.
+//! keeps the node that owns it from deleting it. A *record* is the log without members in which a
+//! region keeps its cases.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;

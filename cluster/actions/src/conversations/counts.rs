@@ -1,4 +1,5 @@
-//! Turns read states into the unread counts that a user sees.
+//! Turns read states into the unread counts that a user sees. A *read state* says how far a user
+//! has read in one group.
 
 use std::collections::BTreeMap;
 
@@ -11,7 +12,7 @@ use futures_util::future::join_all;
 use crate::blocks::hide_mentions;
 use crate::rows::for_each_row;
 
-/// Up to this many groups, the user's rows about them are read one by one.
+/// Maximum number of groups for which the user's rows are read one by one.
 const SINGLE_READS_MAX: usize = 16;
 
 /// The counts of `states`, in the same order: without the entries that the user has deleted, and

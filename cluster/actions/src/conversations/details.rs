@@ -44,7 +44,8 @@ pub struct Details {
     /// Like `GroupSummary.active_ms`.
     pub active_ms: u64,
     pub last: Option<LastMessage>,
-    /// The whole entry of `last`. `None` if that only stands for an expired message.
+    /// The whole log entry of the last message. `None` if `last` is only a placeholder for an
+    /// expired message.
     pub entry: Option<SealedEntry>,
     /// The latest edit or the recall of `entry`.
     pub change: Option<SealedEntry>,
@@ -180,8 +181,8 @@ impl Reader<'_> {
         Ok(others.collect())
     }
 
-    /// The end of the log, back to the newest message that a list can show. Joins, edits and replies can
-    /// follow it.
+    /// Reads the newest entries of the log, back to the newest message that a list can show. Joins,
+    /// edits and replies can follow that message.
     async fn newest_entries(&self, authority: &MemberAuthority) -> Result<LogSlice, Fault> {
         let (mut pager, mut newest) = (Pager::newest(), LogSlice::default());
         if authority.waits_for_keys() {

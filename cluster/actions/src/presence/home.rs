@@ -1,5 +1,6 @@
-//! The part of presence that runs at the home of users, once for each term of a
-//! shard leader.
+//! The part of presence that runs at the home of users, once for each term of a shard leader. A
+//! user's *home* is the leader of the user's shard. It gets reports from the *edges*, the nodes
+//! that serve clients.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;

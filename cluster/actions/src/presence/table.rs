@@ -1,5 +1,6 @@
-//! The part of presence that runs at an edge: its own users, and the users whom
-//! its sessions watch.
+//! The part of presence that runs at an edge: its own users, and the users whom its sessions watch.
+//! An *edge* is a node that serves clients. A user's *home* is the leader of the user's shard, to
+//! which the edges report.
 
 use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BTreeSet};
@@ -134,8 +135,8 @@ impl Table {
         }
     }
 
-    /// Sets whether the user has turned away from a session. Ignores a session
-    /// that is not in the table.
+    /// Sets whether a session is away (connected, but not in use). Ignores a session that is not in
+    /// the table.
     pub fn set_away(&mut self, session: Session, user: UserId, is_away: bool) {
         let has_changed = self.sessions.contains_key(&session)
             && match is_away {
@@ -185,7 +186,7 @@ impl Table {
         self.unreported.entry(user).or_default().here = true;
     }
 
-    /// Whether this session is in use, and the user has no other one at any edge.
+    /// Whether this session is in use, and is the user's only session at any edge.
     #[must_use]
     pub fn uses_only(&self, user: &UserId, session: Session) -> bool {
         let is_one =

@@ -27,11 +27,11 @@ const HASH_BUFFER_BYTES: usize = 64 * 1024;
 /// Bounds for the size of a chunk, measured in bytes of its encoded form (its page).
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct ChunkSizes {
-    /// Below this size a key does not end a chunk.
+    /// The minimum size: no key ends a chunk that is smaller.
     min: usize,
     /// The expected size.
     target: usize,
-    /// The maximum; only a single larger pair exceeds it.
+    /// The maximum size. Only a chunk of a single larger pair exceeds it.
     max: usize,
 }
 

@@ -70,8 +70,8 @@ pub(crate) fn clear_stage(shard: ShardId, batch: &mut Batch) {
     );
 }
 
-/// Makes the marker and all parts durable. From here on the installation will be finished,
-/// if need be after a restart.
+/// Makes the marker and all parts durable. From then on the installation is certain to finish, if
+/// necessary after a restart.
 pub(crate) async fn begin(shard: ShardId, marker: &Marker, commit: &dyn Commit) -> io::Result<()> {
     let mut batch = Batch::new();
     let key = keys::key(shard, keys::Kind::Installing, 0);

@@ -1,6 +1,7 @@
 //! Compact pushes leave out what the follower can derive: the head, the chains and the covered
 //! range. Instead they carry a mark (a short fingerprint) of the resulting head, so that the
-//! follower can check its result.
+//! follower can check its result. A *head* summarizes the state of a group, and a *chain* is the
+//! running hash of its log.
 
 use bytes::Bytes;
 use folkmoot_wire::proto::{GroupPush, Head, HeadMark, SealedEntry};

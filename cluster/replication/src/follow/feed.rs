@@ -7,7 +7,9 @@
 //!
 //! No change is lost between reading a group at its home and naming it, because the feed answers
 //! each newly named group with its current head. A relay that lacks the head names the group at its
-//! upstream, whose answer is a change like any other.
+//! upstream, whose answer is a change like any other. A *head* summarizes the state of a group. A
+//! *relay* passes on a shard that it follows at another node, its *upstream*. The *watermark* is
+//! the shard version up to which a node has everything.
 
 mod backlog;
 mod heads;
@@ -507,7 +509,9 @@ impl Feed {
     }
 }
 
-/// The watermark that a push to a subscriber may carry now; 0: none.
+/// The watermark (the shard version up to which nothing is missing) to put into a push to this
+/// subscriber. 0 while the subscriber has not been sent everything, or wants heads that this node
+/// lacks.
 fn watermark_for(subscriber: &Subscriber, source: HeadSource, watermark: u64) -> u64 {
     let lacks_heads = source == HeadSource::Named && subscriber.names.is_none();
     match subscriber.is_complete() && !lacks_heads {

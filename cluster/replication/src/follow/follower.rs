@@ -154,14 +154,14 @@ impl Reconciled {
 /// send the fetches.
 #[derive(Debug, Default)]
 pub struct Output {
-    /// The heads come from this source from now on. The feed must learn this
-    /// before the pushes.
+    /// The new source of this node's heads, if it has changed. The feed must get it before the
+    /// pushes.
     pub source: Option<HeadSource>,
-    /// Write this before the next event.
+    /// The changes to the store, which the driver must write before the next event.
     pub batch: Batch,
     /// The changes, for local sessions and for the relay's feed.
     pub pushes: Vec<GroupPush>,
-    /// This node now has everything up to this shard version.
+    /// The new watermark, if any: this node now has everything up to this shard version.
     pub watermark: Option<u64>,
     /// Requests to send. An event answers each of them.
     pub fetches: Vec<Fetch>,
@@ -172,8 +172,8 @@ pub struct Output {
     pub reconciled: Vec<Reconciled>,
     /// Number of rows deleted because the home deleted them.
     pub gone: u64,
-    /// There is more to do. Write the batch, then send [`Event::Continue`].
-    /// Other events may come in between.
+    /// Whether work remains. If so, write the batch, then send [`Event::Continue`]. Other events
+    /// may come in between.
     pub more: bool,
 }
 
@@ -280,8 +280,8 @@ impl Follower {
     }
 
     /// The groups that have moved to another shard, as far as this node knows. Each new
-    /// subscription must name them, because a group may have returned in the meantime. Otherwise
-    /// this node would send its readers to the wrong shard forever.
+    /// subscription must ask for their heads, because a group may have returned in the meantime.
+    /// Otherwise this node would send its readers to the wrong shard forever.
     #[must_use]
     pub fn moved_groups(&self) -> &BTreeMap<GroupId, GroupMoved> {
         &self.moved

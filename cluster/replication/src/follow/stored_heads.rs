@@ -1,7 +1,8 @@
 //! Reads the heads of one shard from the store.
 //!
 //! There is no index of the groups that have changed since a version. Every message would have to
-//! update it, and only a node that follows all groups would use it, when it connects.
+//! update it, and only a node that follows all groups would use it, when it connects. A *head*
+//! summarizes the state of a group: its last entry, its version and the digest of its rows.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;

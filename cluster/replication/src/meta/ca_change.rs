@@ -13,7 +13,7 @@ pub fn unfinished(state: &MetaState) -> Option<&CaChange> {
     change.filter(|change| change.step() != CaStep::Done)
 }
 
-/// The nodes that have not taken the present step.
+/// The ids of the nodes that have not taken the current step of the rotation.
 #[must_use]
 pub fn awaited(state: &MetaState) -> Vec<u32> {
     let Some(change) = unfinished(state) else {

@@ -1,7 +1,9 @@
 //! Puts regions into jurisdictions, and records which nodes abroad may still store their data.
 //!
 //! The data of a region comes under a jurisdiction at most once, and never leaves it. A node's
-//! confirmation therefore cannot be outdated.
+//! confirmation therefore cannot be outdated. A node is *abroad* for a region if it is outside that
+//! region's jurisdiction. The *heir* of a removed region is the region that has taken over its
+//! shards.
 
 #[cfg(test)]
 mod tests;
@@ -96,8 +98,9 @@ fn nodes_abroad(state: &MetaState, region: u32) -> Vec<u32> {
     abroad.map(|node| node.id).collect()
 }
 
-/// Expects a confirmation from every node abroad, for the regions that are not among those that
-/// were confined `before`.
+/// Lists the nodes abroad as `unsettled` in each region that has newly come under a jurisdiction,
+/// so that each must confirm that it stores no data of the region. `before` has the ids of the
+/// regions that were already under a jurisdiction.
 pub(super) fn start_settling(state: &mut MetaState, before: &BTreeSet<u32>) {
     for at in 0..state.regions.len() {
         let id = state.regions[at].id;
@@ -163,8 +166,8 @@ pub fn confine_as_in(state: &mut MetaState, later: &MetaState) {
     }
 }
 
-/// Records that all nodes have purged their Raft logs, and that a node stores nothing of a region
-/// unless it is at home. A repetition changes nothing.
+/// Records a node's confirmation that all nodes have purged their Raft logs, and that this node, if
+/// it is abroad, stores nothing of the region. Returns the node's id. A repetition changes nothing.
 pub(super) fn confirm(state: &mut MetaState, settled: &ConfirmSettled) -> Result<u32, Fault> {
     check_supported(state, version::APPLY_18)?;
     let (node, id) = (settled.node, settled.region);
@@ -185,8 +188,8 @@ pub(super) fn confirm(state: &mut MetaState, settled: &ConfirmSettled) -> Result
     Ok(node)
 }
 
-/// Refuses nodes abroad as new voters of a shard. Those that vote on it already may stay, until
-/// nodes at home replace them.
+/// Refuses nodes abroad as new voters of a shard. Nodes abroad that are already voters may stay,
+/// until nodes inside the jurisdiction replace them.
 pub(super) fn check_voters(
     state: &MetaState,
     shard: u32,
@@ -218,8 +221,8 @@ pub(super) fn check_heir(state: &MetaState, removed: u32, heir: &str) -> Result<
     }
 }
 
-/// Refuses to give a removed region its shards back if they have come under a jurisdiction
-/// meanwhile.
+/// Refuses to give a removed region its shards back if those shards have since come under a
+/// jurisdiction that the region is not in.
 pub(super) fn check_return(state: &MetaState, name: &str) -> Result<(), Fault> {
     let region = state.regions.iter().find(|region| region.name == name);
     let current = region.and_then(|region| of_data(state, RegionId(region.id as u16)));

@@ -11,8 +11,8 @@ use super::checks::voters_know_version_15;
 /// Number of records of removed nodes that are kept, so that operators still see their names.
 const KEPT: usize = 100;
 
-/// The removed nodes whose records are dropped before another node joins: those with the lowest
-/// ids.
+/// The ids of the removed nodes whose records are dropped before another node joins. The lowest ids
+/// are dropped first.
 pub(super) fn to_forget(state: &MetaState) -> BTreeSet<u32> {
     if !voters_know_version_15(state) {
         return BTreeSet::new();

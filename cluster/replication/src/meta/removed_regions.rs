@@ -77,7 +77,8 @@ fn check_loss(state: &MetaState, kept: &[u32], lost: &[u32]) -> Result<(), Fault
     Ok(())
 }
 
-/// Replaces a lost shard with an empty one on the node `voter`, and records its users as lost.
+/// Replaces a lost shard with an empty one on the node `voter`, and records the users of the lost
+/// shard as lost.
 fn give_up(state: &mut MetaState, now: u64, shard: u32, voter: u32) {
     let Some(at) = state.shards.iter().position(|record| record.id == shard) else {
         return;

@@ -1,7 +1,8 @@
 //! Keeps the credentials in a restored state from working again if they have ended since.
 //!
 //! What an owner can adopt is paused and not removed, because undoing a removal may be the purpose
-//! of the restore.
+//! of the restore. An owner *adopts* a paused credential by becoming its creator, which makes it
+//! work again.
 
 use bytes::Bytes;
 use folkmoot_wire::proto::{Creator, MetaState, SettingCreator};

@@ -1,4 +1,5 @@
-//! The operator's limits for the age of messages, and the holds that stop deletions.
+//! The operator's limits for the age of messages, and the holds that stop deletions. A *hold* is a
+//! legal hold on groups or people.
 
 use folkmoot_wire::limits::retention::{
     HELD_LEFT_GROUPS, HELD_USERS, HOLD_GROUPS, HOLD_NAME_MAX, HOLD_USERS, HOLDS,

@@ -74,10 +74,11 @@ fn make_role_permanent(state: &mut MetaState, now: u64, set: &SetRole) -> Result
     Ok(0)
 }
 
-/// Takes from a restored state the roles and API keys that a `later` state lacks. Nobody gains a
-/// right: a demoted owner gets their later role, and a person who became an owner later keeps the
-/// restored role. Any other changed role is removed, because each has rights that the others lack.
-/// Even the last owner is removed: a new one can be made on the machine of a node.
+/// Removes from a restored `state` the roles and API keys that a `later` state of the cluster
+/// lacks. Nobody gains a right: a demoted owner gets their later role, and a person who became an
+/// owner later keeps the restored role. Any other changed role is removed, because each role has
+/// rights that the other roles lack. Even the last owner is removed: a new owner can be made on the
+/// machine of a node.
 pub fn end_access_as_in(state: &mut MetaState, later: &MetaState, now: u64) {
     for held in state.roles.clone() {
         let newer = role_record(later, &held.user);

@@ -3,7 +3,8 @@
 //! leaves.
 //!
 //! Only the person is recorded, and not their API key: the rotation of a script's key must not lock
-//! users out.
+//! users out. A *paused* setting has no effect until an owner replaces it, or *adopts* it by
+//! becoming its creator.
 
 use bytes::Bytes;
 use folkmoot_wire::proto::{Creator, MetaState, SettingCreator};
@@ -105,8 +106,8 @@ pub(super) fn provider_depends_on(state: &MetaState, provider: &str, user: &Byte
 }
 
 /// Resets the creator of a provider to unknown, so that it keeps working and is reported until an
-/// owner adopts it. Used when the provider itself has ended an owner's role: that owner evidently
-/// does not control it, and pausing it would lock everybody else out.
+/// owner adopts it (becomes its creator). Used when the provider itself has ended an owner's role:
+/// that owner evidently does not control it, and pausing it would lock everybody else out.
 pub(super) fn release_provider(state: &mut MetaState, provider: &str) {
     let name = of_provider(provider);
     if let Some(held) = (state.setting_creators.iter_mut()).find(|held| held.name == name) {

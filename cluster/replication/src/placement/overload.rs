@@ -47,7 +47,7 @@ pub struct Rates {
     pub groups: BTreeMap<GroupId, f64>,
 }
 
-/// Why an overloaded shard stays whole.
+/// Why an overloaded shard is not split.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Obstacle {
     /// A node does not answer, has just started, or must not lead.
@@ -58,7 +58,7 @@ pub enum Obstacle {
     OtherChange,
     /// The region has no cores for another shard.
     NoCores,
-    /// No slot divides the recent entries.
+    /// No slot splits the shard so that both parts get enough of the recent entries.
     Indivisible,
 }
 

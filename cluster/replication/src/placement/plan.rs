@@ -138,7 +138,8 @@ pub fn takes_votes(node: &NodeRecord) -> bool {
 }
 
 /// Counts the nodes that are available for the survival goal of a region. Dead nodes count, because
-/// a failure must not change the goal. Draining nodes, those with `no_votes` and those abroad do not.
+/// a failure must not change the goal. Draining nodes, those with `no_votes` and those outside the
+/// region's jurisdiction do not.
 fn strength(placement: &Placement, region: &RegionRecord) -> Strength {
     strength_among(placement, region, |_| true)
 }

@@ -25,8 +25,8 @@ pub(crate) fn of_nodes_in<'a>(state: &'a MetaState, name: &str) -> Option<&'a st
     of_record(state.regions.iter().find(|region| region.name == name)?)
 }
 
-/// The rule of residency: whether the nodes in the region named `nodes_in` may store what has its
-/// home in `region`.
+/// Whether the nodes in the region named `nodes_in` may store the data whose home is `region`. This
+/// is the rule of data residency.
 #[must_use]
 pub fn permits(state: &MetaState, nodes_in: &str, region: RegionId) -> bool {
     of_data(state, region).is_none_or(|home| of_nodes_in(state, nodes_in) == Some(home))
@@ -47,7 +47,7 @@ impl Placement {
         of_data(&self.state, region)
     }
 
-    /// The jurisdiction in which a node stands.
+    /// The jurisdiction of a node's region, if it has one.
     #[must_use]
     pub fn jurisdiction_of_node(&self, node: NodeId) -> Option<&str> {
         of_nodes_in(&self.state, self.region_of_node(node)?)
@@ -72,9 +72,9 @@ impl Placement {
         ids.filter(move |region| !self.may_store(node, *region))
     }
 
-    /// The nodes that have yet to confirm that `region` has settled, in ascending order of id. These
-    /// are the nodes abroad that may still store its data. If the last of them has left the cluster
-    /// or entered the jurisdiction, another node takes over the purge of all Raft logs.
+    /// The nodes abroad that may still store data of `region`, and have yet to confirm that they do
+    /// not (that the region has "settled"), in ascending order of id. If the last of them has left
+    /// the cluster or entered the jurisdiction, another node takes over the purge of all Raft logs.
     pub fn unsettled_nodes(&self, region: RegionId) -> impl Iterator<Item = NodeId> {
         let mut regions = self.state.regions.iter();
         let record = regions.find(|record| record.id == u32::from(region.0));
@@ -89,13 +89,14 @@ impl Placement {
         nodes.into_iter()
     }
 
-    /// Whether data of `region` may still rest abroad, or get there with an old Raft log.
+    /// Whether `region` has yet to settle: its data may still be stored abroad, or get there with
+    /// an old Raft log.
     #[must_use]
     pub fn is_settling(&self, region: RegionId) -> bool {
         self.unsettled_nodes(region).next().is_some()
     }
 
-    /// The regions that wait for a confirmation from `node`.
+    /// The regions for which `node` has yet to confirm that none of their data is left abroad.
     pub fn regions_to_settle(&self, node: NodeId) -> impl Iterator<Item = RegionId> {
         let regions = self.state.regions.iter();
         let ids = regions.map(|region| RegionId(region.id as u16));

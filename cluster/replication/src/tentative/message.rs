@@ -1,4 +1,6 @@
-//! A message, or another change, that is durable in a region but in no log yet.
+//! A message, or another change, that is durable in a region but in no log yet. Such a message is
+//! called *tentative*. It waits until the group's *home*, the shard that commits its changes, is
+//! reachable again.
 
 use folkmoot_wire::entry::APPEND_SETTINGS;
 use folkmoot_wire::proto::{Append, Cipher, JoinBody, Kind, ProfileBody, SettingsChange};
@@ -102,7 +104,7 @@ impl Tentative {
         self.id
     }
 
-    /// Whether this is a message or an action, to which slow mode applies.
+    /// Whether this append has the kind `Message` or `Action`. Slow mode applies to these kinds.
     #[must_use]
     pub fn speaks(&self) -> bool {
         matches!(self.append.kind(), Kind::Message | Kind::Action)

@@ -1,5 +1,6 @@
 //! Brings all replicas on this node, voting or following, up to date. The certificate of an erasure
-//! depends on this, so only an answer from the leader counts, and any uncertainty is an error.
+//! depends on this, so only an answer from the leader counts, and any uncertainty is an error. A
+//! *head* summarizes the state of a group: its last entry, its version and the digest of its rows.
 
 use std::collections::BTreeMap;
 use std::time::Duration;

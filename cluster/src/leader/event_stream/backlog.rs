@@ -104,7 +104,7 @@ pub(super) struct Backlog {
     scan: Option<Scan>,
     /// New entries after this position were not recorded, so another scan has to find them.
     missed: Option<Position>,
-    /// The position of the last batch whose new entries were recorded.
+    /// The position of the last Raft batch whose new entries were recorded.
     seen: Position,
     /// The last position that the shard was asked to store.
     kept: Position,

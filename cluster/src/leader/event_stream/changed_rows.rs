@@ -92,7 +92,8 @@ impl ChangedRows {
         }
     }
 
-    /// The number of the group's next change, as a range for the backlog.
+    /// The number of the group's next change, as the range `(first, last)` with this single number,
+    /// which is the form that the backlog takes.
     fn next(&self, group: &GroupId) -> (u64, u64) {
         let number = self.0.get(group).map_or(1, |(last, _)| last + 1);
         (number, number)

@@ -48,7 +48,7 @@ pub(super) struct Stream {
     pub(super) id: ConsumerId,
     pub(super) consumer: Arc<dyn Consumer>,
     pub(super) progress: Arc<Progress>,
-    /// Empty unless the consumer takes rows.
+    /// The changed rows that the consumer has not received yet. Empty for a consumer of entries.
     pub(super) rows: Mutex<ChangedRows>,
 }
 
@@ -119,8 +119,9 @@ impl Stream {
         })
     }
 
-    /// Where a new consumer of rows starts: here and now, because a head does not say when its rows
-    /// have changed. The shard stores this position even if no delivery succeeds.
+    /// Returns the position at which a new consumer of rows starts: the shard's current one,
+    /// because a head does not say when its rows have changed. The shard stores this position even
+    /// if no delivery succeeds.
     fn first_position(&self) -> Position {
         let status = self.of.feed.status();
         let index = status.borrow().watermark;
@@ -293,7 +294,8 @@ impl Stream {
     }
 
     /// Offers the consumer the changed rows of a group, and moves `next` past the change `last` if
-    /// it takes them all. Operators know these changes as one event with the seq 0.
+    /// it takes them all. Operators see these changes as one event with the seq 0. Returns whether
+    /// any change made an event.
     async fn deliver_rows(
         &self,
         group: &GroupId,
@@ -318,7 +320,9 @@ impl Stream {
         offered.map_err(|fault| failure(Some(event), &fault))
     }
 
-    /// After a failure, `changes` has what the consumer did not take.
+    /// Offers the consumer the keys of a group's changed rows, after searching for them if
+    /// `changes` needs that. Returns whether any row made an event. After a failure, `changes`
+    /// keeps only the keys that the consumer did not take.
     async fn offer_rows(&self, group: &GroupId, changes: &mut Changes) -> Result<bool, Fault> {
         if changes.needs_search {
             let found = self.consumer.find_rows(group, changes.since_ms).await?;

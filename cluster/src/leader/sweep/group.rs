@@ -1,4 +1,5 @@
-//! Sweeps one group: removes a person's content from it, from the newest entry back.
+//! Sweeps one group: removes a person's content from it, from the newest entry back. A *sweep*
+//! recalls (deletes for everybody) a person's messages. An *erasure* also removes their other data.
 
 use std::ops::RangeInclusive;
 
@@ -45,7 +46,8 @@ pub(super) struct Scope<'a> {
     pub(super) progress: Mutex<SweepProgress>,
 }
 
-/// The version of the meta shard's state. Fails if a hold in that state names the user.
+/// Returns the version of the meta shard's state. Fails if a legal hold in that state covers the
+/// user by name.
 pub(super) fn version_without_hold(node: &Sweeper, user: UserId) -> Result<u64, Fault> {
     let placement = node.shared.view.placement();
     let state = placement.state();
@@ -68,8 +70,8 @@ pub(super) fn swept(outcome: Outcome) -> Result<Swept, Fault> {
 }
 
 impl Scope<'_> {
-    /// The `meta_version` for the next command, or 0 if this is not an erasure. Fails once a hold
-    /// stops the erasure.
+    /// The version of the meta state to put into the next command, or 0 if this is not an erasure.
+    /// Fails once a legal hold stops the erasure.
     pub(super) fn meta_version(&self) -> Result<u64, Fault> {
         match self.erases {
             true => version_without_hold(self.node, self.user),

@@ -31,7 +31,7 @@ use super::{Sweeper, requests};
 
 /// Maximum number of groups that one sweep processes concurrently.
 const GROUPS_AT_ONCE: usize = 16;
-/// With this many unfinished groups, the search through all groups waits.
+/// Number of unfinished groups at which the search through all groups pauses.
 const UNFINISHED_MAX: usize = 10_000;
 /// The first and the longest pause between two passes.
 const PAUSES: (Duration, Duration) = (Duration::from_millis(250), Duration::from_secs(8));
@@ -149,7 +149,8 @@ impl<'a> Run<'a> {
         outcome.await.map(drop)
     }
 
-    /// Makes a pass, and ends the sweep or notes what it waits for.
+    /// Makes one pass over the remaining `work`. Then ends the sweep if nothing is left, and
+    /// otherwise records what the sweep waits for.
     async fn work_on(
         &self,
         sweep: &SweepValue,
@@ -378,8 +379,8 @@ fn check_archives(places: &BTreeMap<GroupId, GroupWork>) -> Result<(), Fault> {
     Err(Fault::new(Code::Busy, detail))
 }
 
-/// The time up to which messages are recalled. There is a limit because the person may be enabled
-/// again while the sweep waits.
+/// The time up to which a sweep recalls messages, in milliseconds since 1970. Only an erasure has
+/// no limit: after any other sweep has begun, the person may be enabled again while it waits.
 fn last_ms(sweep: &SweepValue, is_disabled: bool) -> u64 {
     match (sweep.erases, is_disabled) {
         (true, _) => u64::MAX,
@@ -433,7 +434,7 @@ async fn sweep_all(
     result
 }
 
-/// Sweeps the groups of the person that the self group did not name when the run began.
+/// Sweeps the person's groups that their self group did not yet list when the run began.
 async fn sweep_late_joins(scope: &Scope<'_>, left: &mut RemainingWork) -> Result<(), Fault> {
     if !left.has_late_joins {
         return Ok(());
@@ -452,7 +453,7 @@ async fn sweep_late_joins(scope: &Scope<'_>, left: &mut RemainingWork) -> Result
     result
 }
 
-/// Sweeps the groups of the cluster that the self group does not name.
+/// Searches all groups of the cluster, and sweeps those that the person's self group does not list.
 async fn search(scope: &Scope<'_>, left: &mut RemainingWork) -> Result<(), Fault> {
     let mut result = Ok(());
     while let Some(from) = left.search.clone()

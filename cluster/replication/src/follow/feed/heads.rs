@@ -1,4 +1,5 @@
-//! Where a feed finds the head of a group: in memory, or in the store.
+//! Where a feed finds the head of a group: in memory, or in the store. A *head* summarizes the
+//! state of a group: its last entry, its version and the digest of its rows.
 
 use std::collections::BTreeMap;
 
@@ -86,7 +87,7 @@ impl Heads {
         })
     }
 
-    /// The groups with a head in memory that is newer than `since`.
+    /// The groups whose head is in memory and has a version above `since`.
     pub(super) fn changed_in_memory(&self, since: u64) -> impl Iterator<Item = GroupId> {
         let heads = self.recent.iter().chain(&self.kept);
         heads.filter_map(move |(group, head)| (head.version > since).then_some(*group))

@@ -1,4 +1,5 @@
-//! The state of a feed's subscribers.
+//! The state of a feed's subscribers. A *head* summarizes the state of a group. The *watermark* is
+//! the shard version up to which a node has everything.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -21,12 +22,13 @@ pub(super) struct Subscriber {
     pub(super) backlog: Backlog,
     /// Number of pushes that the transport has not accepted yet.
     pub(super) in_flight: usize,
-    /// Groups that changed without a push. The subscriber is owed their heads.
+    /// Groups that changed without a push to this subscriber. Their heads must still be sent.
     pub(super) missed_heads: BTreeSet<GroupId>,
     /// Groups not wanted in full whose head changed. The next tick sends the
     /// heads.
     pub(super) heads_due: BTreeSet<GroupId>,
-    /// Whether a push was dropped because the queue was full, and the subscriber has not been told.
+    /// Whether a push was dropped because the queue was full, and no later push has reported the
+    /// loss yet.
     pub(super) lossy: bool,
     /// The last watermark that was sent.
     pub(super) sent_watermark: u64,

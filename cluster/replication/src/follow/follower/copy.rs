@@ -1,4 +1,6 @@
-//! Stores replicas of logs and rows: verifies entries and merges rows.
+//! Stores replicas of logs and rows: verifies entries and merges rows. The *upstream* is the node
+//! from which this one receives the shard. A *head* summarizes the state of a group: its last
+//! entry, its version and the digest of its rows.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;

@@ -1,4 +1,5 @@
-//! Keeps track of fetches: one per group, and a limited number at once.
+//! Keeps track of fetches: one per group, and a limited number at once. A *fetch* asks the
+//! *upstream*, the node from which this one receives the shard, for missing entries or rows.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -72,7 +73,7 @@ impl RowComparison {
 #[derive(Debug)]
 pub(super) struct OpenFetch {
     pub(super) need: Need,
-    /// The head to reach.
+    /// The head (the summary of a group's state) that the replica must reach.
     pub(super) target: Head,
 }
 

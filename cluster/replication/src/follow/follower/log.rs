@@ -1,6 +1,7 @@
 //! Handles fetched entries, and decides where a replica starts: with the first entry, at the
 //! group's floor, after its archive, or with the newest entries if too many are missing. Earlier
-//! entries are read at the home of the group.
+//! entries are read at the home of the group. The *floor* is the point up to which a log is
+//! deleted. The *upstream* is the node from which this one receives the shard.
 
 use folkmoot_storage::{Table, keys};
 use folkmoot_wire::proto::{Floor, Head, LogSlice};

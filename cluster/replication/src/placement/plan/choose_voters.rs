@@ -54,7 +54,8 @@ impl Loads {
 /// leave stay: an additional dead voter is better than a smaller quorum. The total is always odd,
 /// because one more voter would tolerate no more failures.
 ///
-/// A voter abroad therefore stays while the node that is to replace it is down.
+/// A voter outside the shard's jurisdiction therefore stays while the node that is to replace it is
+/// down.
 pub(super) fn fill(
     view: &View<'_>,
     candidates: &BTreeMap<&str, BTreeSet<NodeId>>,
