@@ -1,5 +1,6 @@
 //! The archive in `s3_bucket`, below `archive/CLUSTER/`. Uploaded files and backups list only their
-//! own folders, so nothing else deletes there.
+//! own folders, so nothing else deletes there. A *part* is a range of a group's log that is stored
+//! as one object. A row in the group names it.
 //!
 //! | name | content |
 //! |---|---|

@@ -1,6 +1,8 @@
 //! Garbage collection of the archive: compares a slice of the bucket with the rows. An unused
 //! object is first marked, and is deleted once no restore and no other cluster can need it, unless
-//! it holds messages that its group has lost. Two nodes may do this at the same time.
+//! it holds messages that its group has lost. Two nodes may do this at the same time. A *slice* is
+//! one of the bucket's 256 folders of objects. An object is in use while a row of its group refers
+//! to it.
 
 #[cfg(test)]
 mod tests;

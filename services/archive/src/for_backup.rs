@@ -19,7 +19,7 @@ use super::usage::Usage;
 /// The rows of a cluster's archive, and its objects.
 pub struct ClusterArchive {
     pub cluster: Opaque<Arc<Cluster>>,
-    /// `None` without `s3_bucket`.
+    /// The bucket with the objects; `None` if `s3_bucket` is not set.
     pub bucket: Option<Arc<Bucket>>,
 }
 

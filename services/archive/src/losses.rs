@@ -1,5 +1,7 @@
 //! Finds the objects that the bucket has lost, and lets an operator give them up. The part then
-//! gets a new object with blank entries, so that readers, exports and erasures can get past it.
+//! gets a new object with blank entries, so that readers, exports and erasures can get past it. A
+//! *part* is an archived range of a group's log. The *marker* is the object that identifies the
+//! right bucket.
 
 use std::collections::BTreeSet;
 use std::time::Duration;

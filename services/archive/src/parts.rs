@@ -1,4 +1,4 @@
-//! Finds the objects that the rows of a shard name.
+//! Lists the groups of a shard whose rows refer to objects in the archive.
 
 use std::sync::{Arc, Weak};
 

@@ -20,8 +20,8 @@ use super::same_bucket::no_bucket;
 
 /// Maximum number of groups that the error message lists as examples.
 const NAMED_GROUPS: usize = 10;
-/// How long a purge waits for the fence to allow deletions. A node that has just started must first
-/// check for a copy of the cluster.
+/// How long a purge waits for the fence, the guard against deleting another cluster's objects, to
+/// allow deletions. A node that has just started must first check for a copy of the cluster.
 const FENCE_WAIT: Duration = Duration::from_secs(6);
 /// Interval between checks of the fence during that wait.
 const FENCE_PAUSE: Duration = Duration::from_millis(100);

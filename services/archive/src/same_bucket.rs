@@ -1,5 +1,5 @@
-//! Verifies that the nodes use the same bucket: this node writes a new marker, and the others read
-//! it.
+//! Verifies that the nodes use the same bucket: this node writes a new *marker*, an object named by
+//! a number, and the others read it.
 
 use std::sync::Arc;
 use std::time::Duration;

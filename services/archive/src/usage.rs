@@ -19,7 +19,7 @@ pub enum LastEntry {
     Deleted,
     /// The group is unknown, or its log ends earlier.
     Lost,
-    /// A readable entry with this chain.
+    /// The entry is readable. Has its chain hash, which covers the log up to that entry.
     Present(Bytes),
 }
 
@@ -76,8 +76,8 @@ impl Usage for Cluster {
     }
 }
 
-/// Returns why the log lacks `seq`, or `None` if it has that entry. A removed group keeps its head
-/// forever, so a group without a head is lost.
+/// Returns why the log lacks `seq`, or `None` if it has that entry. A removed group keeps its
+/// `head` (the stored summary of its log) forever, so a group without a head is lost.
 fn why_absent(head: Option<&Head>, is_dissolved: bool, seq: u64) -> Option<LastEntry> {
     let Some(head) = head else {
         return Some(LastEntry::Lost);

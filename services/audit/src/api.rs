@@ -1,4 +1,5 @@
-//! The audit log. Its records store the JSON of [`AuditEntry`].
+//! The types of the audit log. Each region has a *record*, a log that only nodes write, which
+//! stores the JSON of [`AuditEntry`].
 
 use std::collections::BTreeMap;
 use std::net::IpAddr;

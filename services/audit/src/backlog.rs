@@ -152,7 +152,7 @@ impl Backlog {
         numbers.into_iter().filter_map(read).collect()
     }
 
-    /// Forgets the entries that the record has taken.
+    /// Removes the entries with these numbers from the queue, after they were committed.
     fn remove(&self, numbers: &[u64]) {
         for number in numbers {
             self.numbers.lock().remove(number);

@@ -138,12 +138,12 @@ pub fn without_path(url: &str) -> String {
 pub struct Notes(Arc<Mutex<(Value, Option<String>)>>);
 
 impl Notes {
-    /// Names the values that the action replaces.
+    /// Stores the values that the action replaces, for the entry's field `old`.
     pub fn old(&self, values: Value) {
         self.0.lock().0 = values;
     }
 
-    /// Names the target, if the path of the request does not.
+    /// Sets the entry's target, for a request whose path does not contain it.
     pub fn target(&self, target: impl Into<String>) {
         self.0.lock().1 = Some(target.into());
     }

@@ -1,4 +1,5 @@
-//! The audit log as lines of JSON whose chain anybody can check, without the cluster.
+//! The audit log as lines of JSON whose chain anybody can check, without the cluster. A *record* is
+//! one region's audit log. The *chain* is its hashes: each covers all earlier entries.
 
 use anyhow::{Context, bail, ensure};
 use bytes::Bytes;

@@ -39,7 +39,7 @@ const COMMIT_WAIT: Duration = Duration::from_secs(2);
 /// How long an action waits for the backlog to drain, before its entry is queued behind the earlier
 /// ones.
 const DRAIN_WAIT: Duration = Duration::from_millis(500);
-/// The mean pause after a failed attempt to hand over a waiting entry.
+/// The mean pause after a failed attempt to commit a queued entry, in milliseconds.
 const RETRY_MS: u64 = 1_000;
 const HOUR: Duration = Duration::from_secs(3600);
 /// Maximum number of pairs of API key and group whose reads a node counts separately in an hour.
@@ -211,8 +211,8 @@ impl AuditLog {
         }
     }
 
-    /// Hands over the waiting entries, writes the reads each hour, and logs the newest hash each day.
-    /// Runs until it is dropped.
+    /// Commits the entries that are queued on disk, writes the counted reads each hour, and logs
+    /// the newest hash each day. Runs until it is dropped.
     pub async fn run(self: Arc<Self>) {
         let hourly = async {
             for hour in (0..24).cycle() {

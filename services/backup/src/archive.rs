@@ -127,7 +127,8 @@ impl PartCopy {
         !self.saved.is_empty()
     }
 
-    /// Since when no row names the object, in milliseconds since 1970.
+    /// The time since which no row refers to the object, in milliseconds since 1970. `None` if the
+    /// object is not marked as unused.
     #[must_use]
     pub fn unused_since_ms(&self) -> Option<u64> {
         self.unused.iter().map(|(ms, _)| *ms).min()

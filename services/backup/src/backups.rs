@@ -1,6 +1,7 @@
 //! This node's part of the cluster's backup: the shards that it leads, the files that it has, and
 //! the kit if it is the first node with the key of the CA. Logs, states, files, the archive and the
-//! cleanup each have a task, so that a large state or file does not delay the logs.
+//! cleanup each have a task, so that a large state or file does not delay the logs. The *kit* has
+//! the cluster's keys and configuration. A shard's *state* is a snapshot of its data.
 
 mod archive;
 mod cleanup;
@@ -135,7 +136,7 @@ enum Task {
 struct Outcome {
     /// The value of `Requests::all` when the round began.
     requests: u64,
-    /// Why the rounds fail, and since when.
+    /// The error of the failing rounds, and when they began to fail, in milliseconds since 1970.
     failure: Option<(String, u64)>,
     /// Whether the failure is [`Replaced`].
     is_replaced: bool,

@@ -99,7 +99,7 @@ impl ShardObjects {
     }
 
     /// The periods to which this shard can be restored, in order. A shard that `is_new` (created
-    /// during the series) also allows all times before its creation.
+    /// after this series of backups began) also allows all times before its creation.
     fn periods(&self, is_new: bool) -> Vec<Period> {
         let birth = self.first_index().filter(|_| is_new);
         let points = self.points.iter();
@@ -144,8 +144,9 @@ impl Catalog {
         Ok(Self::of(storage.list(WEEKS).await?))
     }
 
-    /// Returns a series to replace `own` if the backup has a later one, which a restore would take
-    /// instead. The result is `new`, adjusted to begin after that later series.
+    /// Returns a series (an unbroken sequence of backups) to replace `own` if the backup has a
+    /// later one, which a restore would take instead. The result is `new`, adjusted to begin after
+    /// that later series.
     #[must_use]
     pub fn series_instead_of(&self, own: Series, new: Series) -> Option<Series> {
         let last = self.series.keys().next_back().filter(|last| **last > own)?;

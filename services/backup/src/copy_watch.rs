@@ -1,4 +1,5 @@
-//! Makes the fence keep the uploaded files and the archive while a copy of this cluster may need them.
+//! Blocks deletions of uploaded files and archived objects while a cluster that runs from a copy of
+//! this one's data folders may need them. The *fence* is the guard that deletions must pass.
 
 use std::sync::Arc;
 use std::time::Duration;

@@ -412,7 +412,9 @@ mod tests {
 
     use super::*;
 
-    /// What a person who was enabled at the time 5 lacks of these commands, each with its time.
+    /// Returns what [`Access::missed_by`] says for a person who was enabled at the time 5, after
+    /// these later changes. Each has its time, and whether it disables the person (`None`: a
+    /// sign-out).
     fn missed(changes: &[(u64, Option<bool>)]) -> Option<bool> {
         let user = UserId::new(RegionId(1), Slot(1), [1; 11]);
         let mut later = LaterAccess::default();

@@ -1,5 +1,6 @@
 //! Decides which cluster owns the uploaded files and the archive. The folder or bucket itself has
-//! the fencing token, so this also works while a backup is unreachable, paused or turned off.
+//! the fencing token, so this also works while a backup is unreachable, paused or turned off. The
+//! *fence* lets a cluster change files only while that storage has no higher token than its own.
 
 #[cfg(test)]
 mod tests;

@@ -45,7 +45,7 @@ pub trait OtherNodes: Sync {
     fn keep(&self, files: Vec<ObjectId>) -> impl Future<Output = BTreeSet<ObjectId>> + Send;
 }
 
-/// For a cluster of one node.
+/// The [`OtherNodes`] of a cluster with one node: nobody else saves or keeps a file.
 #[derive(Debug, Clone, Copy)]
 pub struct NoOtherNodes;
 

@@ -15,7 +15,7 @@ use crate::archive::NamedPart;
 /// The parts of a node that the backup saves or controls.
 pub struct Host {
     pub cluster: Opaque<Arc<Cluster>>,
-    /// `None`: the node keeps no uploaded files.
+    /// The service for uploaded files; `None` if the node keeps none.
     pub media: Option<Arc<Media>>,
     pub archive: Box<dyn Archive>,
     pub serving: Arc<dyn Serving>,

@@ -184,7 +184,8 @@ mod tests {
         );
     }
 
-    /// Behind a link to nowhere, reads find nothing and writes fail.
+    /// Simulates a backup behind a dangling symbolic link, where reads find nothing and writes
+    /// fail.
     #[tokio::test(start_paused = true)]
     async fn a_restore_goes_live_only_once_its_claim_is_written() {
         let folder = tempfile::tempdir().unwrap();

@@ -16,7 +16,7 @@ use crate::keys::{PublicKey, RecoveryKey};
 use crate::location::{Location, Storage};
 use crate::names::WEEKS;
 
-/// The object that says whose backup this is.
+/// The name of the object that identifies the cluster to which this backup belongs.
 const LABEL: &str = "repository.json";
 /// The format that this build writes and reads.
 const FORMAT: u32 = 1;

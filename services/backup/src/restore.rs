@@ -1,4 +1,5 @@
-//! Builds the store of one node that has all shards as they were at a time.
+//! Builds the store of one node that has all shards as they were at a time. That node becomes the
+//! *founder*, the first node of the restored cluster.
 
 mod causes;
 mod machine;

@@ -1,4 +1,6 @@
-//! Creates the data folder of a founder from a backup.
+//! Creates the data folder of a founder from a backup. The *founder* is the restored cluster's
+//! first node. A *copy* is a restore that runs beside the real cluster (`restore --beside`). The
+//! *kit* has the backup's keys and configuration.
 //!
 //! The identity file is written last. Until then no node starts in the folder, and an interrupted
 //! restore can be repeated.
@@ -122,7 +124,8 @@ pub fn write_configuration(folder: &Folder, keys: &BTreeMap<String, String>) -> 
     folder.write(CONFIGURATION, text.as_bytes())
 }
 
-/// Lets a copy read the archive in the bucket that these keys name.
+/// Writes the configuration `keys` of the real cluster's bucket into the data folder of a copy, so
+/// that the copy can read the archive there.
 pub fn lend_archive(folder: &Folder, keys: &BTreeMap<String, String>) -> anyhow::Result<()> {
     folder.write(COPY_ARCHIVE_CONFIG_FILE, toml::to_string(keys)?.as_bytes())
 }

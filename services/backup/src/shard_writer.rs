@@ -1,4 +1,5 @@
-//! Saves the log and the state of one shard, while this node leads it.
+//! Saves the log and the state of one shard, while this node leads it. A *state* is a snapshot of
+//! the shard, split into *pages*. A *piece* is a range of its Raft log.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;

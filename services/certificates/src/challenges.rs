@@ -75,7 +75,7 @@ fn proof(challenge: &AcmeChallenge) -> anyhow::Result<CertifiedKey> {
     Ok(CertifiedKey::new(vec![certificate], key))
 }
 
-/// Returns when all living nodes answer the challenge for `name` with `digest`.
+/// Stores the challenge for `name`, and waits until all living nodes answer it with `digest`.
 ///
 /// # Errors
 /// `already_exists` while another node has a challenge for this name; a temporary code when a

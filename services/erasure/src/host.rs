@@ -16,14 +16,15 @@ pub struct Host {
     pub is_first_start: bool,
 }
 
-/// The services that keep data outside the store. A node without one has nothing to delete there.
+/// The services that keep data outside the store. If a node lacks one of these services, it has
+/// nothing to delete for that service.
 #[async_trait]
 pub trait Services: Send + Sync {
     /// The service for files, if this node has one.
     fn media(&self) -> Option<&dyn MediaService>;
 
-    /// Deletes this node's files of the copies that were erased from a record. Fails while one is
-    /// left.
+    /// Deletes this node's files of the message copies that were erased from `record`, a log of
+    /// moderation evidence or of copies for legal holds. Fails while such a file is left.
     async fn delete_files_of_erased_copies(&self, record: GroupId) -> Result<(), Fault>;
 
     /// Removes the words of deleted messages from the files of the search index.
@@ -32,7 +33,7 @@ pub trait Services: Send + Sync {
     /// Deletes the files that these people have uploaded.
     async fn delete_uploads_of(&self, users: &BTreeSet<UserId>) -> Result<(), Fault>;
 
-    /// Deletes the uploaded files that a jurisdiction forbids here. Fails while one is left, such
-    /// as a file that its home does not have yet.
+    /// Deletes the uploaded files that a jurisdiction forbids on this node. Fails while such a file
+    /// is left, for example because its home region has not received it yet.
     async fn delete_files_abroad(&self) -> Result<(), Fault>;
 }

@@ -1,6 +1,7 @@
 //! Purges the files of this node after erasures. The node records each erasure that it is asked
 //! about, and confirms it after a purge that began later. So no clocks are compared, and a node
-//! that was offline needs no list of what it has missed.
+//! that was offline needs no list of what it has missed. A *purge* removes the remains of deleted
+//! data from files. A *sweep* deletes a person's data.
 
 use std::collections::BTreeSet;
 use std::hash::{DefaultHasher, Hash, Hasher};

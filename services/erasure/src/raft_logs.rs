@@ -1,7 +1,8 @@
 //! Purges the Raft logs of all nodes before a region settles. A shard without a jurisdiction can
 //! have old commands with that region's data: the messages of a group that has moved, or a plain
 //! `sub` in the directory. Any of its voters, also one at home, would replay them to a new replica
-//! abroad. Nodes that joined meanwhile may already have them, so these purge too.
+//! abroad. Nodes that joined meanwhile may already have them, so these purge too. A region
+//! *settles* when its data has left all nodes *abroad*, that is, outside its jurisdiction.
 
 use std::sync::Arc;
 

@@ -1,6 +1,8 @@
 //! Moves what the records of other regions keep about a jurisdiction's groups and people into the
 //! records of their homes. A case lies where its report was filed. A copy for a legal hold lies in
-//! the region that was its group's home at the time of the recall.
+//! the region that was its group's home at the time of the recall. A *record* is a region's log
+//! that only nodes write. *Abroad* means outside the jurisdiction of a group's or person's home
+//! region. A region is *settled* once none of its data is left abroad.
 //!
 //! Everything is written at home before it is erased abroad. A crash in between leaves a second
 //! copy of evidence at home, which cases and exports ignore.
@@ -28,8 +30,9 @@ use crate::host::Host;
 /// What a case is about: a group, and the seq of a message or 0.
 type Subject = (GroupId, u64);
 
-/// Succeeds once no record abroad has anything about a group or person of these regions, and this
-/// node has deleted the files that belonged to it. Sets `has_erased` when it erases evidence.
+/// Moves all that records abroad have about groups and people of these regions to their homes, and
+/// deletes this node's files of it. Fails while anything is left. Sets `has_erased` when it erases
+/// evidence.
 pub(crate) async fn move_home(
     node: &Host,
     regions: &[RegionId],
@@ -77,7 +80,7 @@ fn behind(record: GroupId) -> Fault {
 struct Mover<'a> {
     port: &'a dyn ClusterPort,
     media: Option<&'a dyn MediaService>,
-    /// The regions that this node settles.
+    /// The regions whose data this node moves home.
     regions: &'a [RegionId],
     /// The home regions of the groups that were looked up so far.
     homes: BTreeMap<GroupId, RegionId>,

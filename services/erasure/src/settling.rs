@@ -1,6 +1,7 @@
 //! Removes the data of a region from this node once a jurisdiction forbids it here, and confirms
 //! that in the meta shard. The meta shard keeps the list of work, so a node that was down or is
-//! restarted simply begins again.
+//! restarted simply begins again. This removal is called *settling* the region. *Abroad* means
+//! outside the region's jurisdiction.
 //!
 //! The node also marks each such region in its own store. Without the mark, it purges itself even
 //! if the meta shard does not ask: it has joined during the settling, or has an old data folder.
@@ -127,9 +128,10 @@ impl Settling {
         }
     }
 
-    /// The reconciler and the services delete by themselves. This waits for them, and then removes
-    /// what deletions leave in files. One purge serves all regions. `is_asked`: whether the meta
-    /// shard waits for this node. If not, the other nodes have already purged their Raft logs.
+    /// Removes the data of these regions from this node: waits until its replicas and services have
+    /// deleted the data, and then purges the remains from its files, once for all regions.
+    /// `is_asked` says whether the meta shard waits for this node. If not, the other nodes have
+    /// already purged their Raft logs.
     async fn settle(&self, regions: &[RegionId], is_asked: bool) {
         let memory = &self.node.cluster.memory;
         self.begin("its replicas move to nodes at home");
@@ -185,7 +187,8 @@ impl Settling {
         store.sync().map_err(store_fault)
     }
 
-    /// Returns whether it has erased something abroad.
+    /// Moves these regions' reports and copies for legal holds home, and retries until that
+    /// succeeds. Returns whether any evidence was erased abroad.
     async fn move_records(&self, regions: &[RegionId]) -> bool {
         let has_erased = AtomicBool::new(false);
         let step = || records_abroad::move_home(&self.node, regions, &has_erased);
@@ -234,7 +237,8 @@ impl Settling {
         rewritten.map_err(store_fault)
     }
 
-    /// Also waits until this node's placement has the confirmation, or it would purge again.
+    /// Confirms to the meta shard that this node has settled `region`. Then waits until this node's
+    /// placement has the confirmation, because the node would otherwise purge again.
     async fn confirm(&self, region: RegionId) -> Result<(), Fault> {
         let cluster = &self.node.cluster;
         let settled = ConfirmSettled {

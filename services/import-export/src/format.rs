@@ -1,5 +1,6 @@
 //! The records in a pack. Readers ignore fields and files that they do not know, so a later version
-//! can add some. Times are in milliseconds since 1970.
+//! can add some. Times are in milliseconds since 1970. A *pack* is the ZIP archive of people,
+//! groups and messages that imports read and exports write.
 
 use anyhow::{Context, bail};
 pub(crate) use folkmoot_wire::entry::import_key as key_of;

@@ -1,4 +1,5 @@
-//! Starts imports and exports, and limits how many run at the same time.
+//! Starts imports and exports, and limits how many run at the same time. A *pack* is the ZIP
+//! archive of people, groups and messages that imports read and exports write.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::{self, BufWriter, Write};

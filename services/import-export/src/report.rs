@@ -1,4 +1,5 @@
-//! What an import has done, and what it has left out.
+//! What an import has done, and what it has left out. The *pack* is the imported ZIP archive. A
+//! *trial* is a dry run, which changes nothing.
 
 use std::collections::BTreeMap;
 

@@ -1,4 +1,5 @@
-//! Keeps track of the cluster's moderation rules, and applies them to commands.
+//! Keeps track of the cluster's moderation rules, and applies them to commands. The rules are word
+//! lists and *the check*, a webhook of the application that judges messages.
 
 use std::collections::BTreeMap;
 use std::fmt;

@@ -17,7 +17,8 @@ pub(crate) enum Verdict {
 /// Why one rule reports a text.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Reason {
-    /// The name of the word list; `None` for the check.
+    /// The name of the word list that matched; `None` if the application's moderation webhook
+    /// reported the text.
     pub(crate) list: Option<String>,
     pub(crate) text: String,
 }

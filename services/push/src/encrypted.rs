@@ -38,7 +38,7 @@ impl Readers {
         !group.is_encrypted() || self.has(device)
     }
 
-    /// The conversations of which a device may learn.
+    /// Returns the conversations about which this device may be notified.
     pub fn conversations<'a>(
         &self,
         device: &PushDevice,

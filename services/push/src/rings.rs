@@ -1,4 +1,5 @@
-//! Rings devices for a call, without the delays of other notifications.
+//! Rings devices for a call, without the delays of other notifications. A *ring* is such a push for
+//! an incoming call. *News* (`AbsentNews`) tells a home of new messages.
 //!
 //! The home of the group tells the homes of the users whom the call mentions. Each of those sends
 //! one push to each of its user's devices, and then monitors the call while it rings. The ordinary

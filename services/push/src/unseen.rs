@@ -137,8 +137,9 @@ pub(crate) struct Unseen {
     pub waiting_since_ms: Option<u64>,
     /// Whether the user's home has stored `waiting_since_ms` since the last messages arrived.
     pub is_stored: bool,
-    /// The leadership in which this node has last had all of the user's waiting messages. In any
-    /// other, another leader may have accepted messages that only the stored wait stands for.
+    /// The shard and term in which this node last had all of the user's waiting messages. In any
+    /// other term, another leader may have accepted messages of which this node knows only the
+    /// stored `waiting_since_ms`.
     pub complete_in: Option<Leadership>,
     /// One ticket for each batch of new messages that is still being handled. As long as a ticket
     /// exists, the group's home repeats that batch to the next leader.

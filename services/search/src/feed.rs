@@ -1,6 +1,7 @@
 //! Brings an index up to date with the store. It compares the head of a group with the progress in
 //! the index, so it does not matter how the log has changed: by messages, a cut, a move, an import
-//! or a snapshot.
+//! or a snapshot. A group's *head* is the stored summary of its log, with the last seq. A *cut*
+//! deletes old entries.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;

@@ -1,4 +1,5 @@
-//! Maintains the index of this node on a dedicated thread, which sleeps while nothing changes.
+//! Maintains the index of this node on a dedicated thread, which sleeps while nothing changes. An
+//! *area* is the groups of one shard.
 
 mod changes;
 #[cfg(test)]

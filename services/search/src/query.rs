@@ -124,9 +124,9 @@ impl Query {
         self.groups.iter().all(is_named)
     }
 
-    /// Returns the words of a message that match the query, or `None` if the message is not a hit
-    /// of this very rank. A text that matches better than `best` has the rank `best`. Checks only
-    /// the conditions that an edit can affect.
+    /// Returns the words of a message that match the query, or `None` unless the message is a hit
+    /// of exactly `rank`, a level of how closely it matches. A text that matches better than `best`
+    /// has the rank `best`. Checks only the conditions that an edit can affect.
     pub(crate) fn words_in(
         &self,
         document: &Document,

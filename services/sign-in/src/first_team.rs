@@ -1,4 +1,5 @@
-//! Decides whether the team is turned on when a cluster gets its first owner.
+//! Decides whether the team is turned on when a cluster gets its first owner. The *team* is the
+//! setting that makes the cluster's users and open groups visible to each other.
 
 use folkmoot_ports::GroupsWanted;
 use folkmoot_wire::proto::{Team, TeamGroup};

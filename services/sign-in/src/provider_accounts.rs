@@ -1,5 +1,6 @@
 //! The accounts of people who sign in at a provider. Only the id from the provider identifies a
-//! person, never an e-mail address, which people can choose at many providers.
+//! person, never an e-mail address, which people can choose at many providers. A *realm* is the
+//! namespace in which such an id is unique.
 
 use folkmoot_actions::access::{Credential, judge, with_mark};
 use folkmoot_actions::provider_people::{self, holder};

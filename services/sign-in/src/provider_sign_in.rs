@@ -1,4 +1,5 @@
-//! Connects the sign-in at a provider with accounts and their sessions.
+//! Connects the sign-in at a provider with accounts and their sessions. To *seal* a value is to
+//! sign it for one purpose, so that a page can keep it but not change it.
 
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;

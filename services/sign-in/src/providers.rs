@@ -1,5 +1,6 @@
 //! Keeps sessions, roles and the team's groups in step with what OpenID Connect providers say about
-//! their people, and completes the revocations that an outage has delayed.
+//! their people, and completes the revocations that an outage has delayed. A *recheck* asks the
+//! provider, with a refresh token, whether a person may stay signed in.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::future::ready;

@@ -117,9 +117,9 @@ impl SignIn {
         Ok(account.exists().then_some(account.credentials))
     }
 
-    /// Decides whether a sign-in to the console or of a laptop, which began at `made_ms`, is still
-    /// valid. The inner error says why it is not. Without `at_home`, a replica may answer, which
-    /// can prove that the sign-in has ended but may have missed its end.
+    /// Decides whether a sign-in to the console or with `folkmoot login`, which began at `made_ms`,
+    /// is still valid. The inner error says why it is not. Without `at_home`, a replica may answer,
+    /// which can prove that the sign-in has ended but may have missed its end.
     ///
     /// # Errors
     /// When the account cannot be read.

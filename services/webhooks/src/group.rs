@@ -17,7 +17,7 @@ use crate::subs::Subs;
 #[derive(Default)]
 pub(crate) struct Group {
     pub value: GroupValue,
-    /// `None` if the group is not small.
+    /// The members; `None` if the group has more than the hook's limit `small_group`.
     pub members: Option<Vec<Member>>,
 }
 

@@ -52,7 +52,8 @@ fn event(id: String, kind: &str, mut data: Value) -> Outgoing {
 }
 
 impl Sender {
-    /// The earliest time in a row that was changed at `since_ms` or later.
+    /// Returns the earliest timestamp that a row which was committed at `since_ms` or later can
+    /// contain, but no time before the hook's start. Both are in milliseconds since 1970.
     fn oldest_ms(&self, since_ms: u64) -> u64 {
         let oldest_ms = since_ms.saturating_sub(COMMIT_DELAY_MS);
         oldest_ms.max(self.wanted.since_ms)

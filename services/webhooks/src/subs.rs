@@ -139,7 +139,8 @@ impl Subs {
         }
     }
 
-    /// `Break` has the answer. `Continue` asks for a read, and has the outdated `sub`, if any.
+    /// Looks up a user's `sub` in the cache. `Break` has the final result. `Continue` means that
+    /// the caller must read the store, and has the outdated `sub`, if any.
     fn cached(&self, user: UserId, event_ms: u64) -> ControlFlow<Option<String>, Option<String>> {
         if self.store.is_erased(user) {
             self.known.lock().remove(&user);

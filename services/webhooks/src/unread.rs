@@ -1,4 +1,5 @@
-//! The event `unread`: a message is still unread after the time that the hook has set.
+//! The event `unread`: a message is still unread after the time that the hook has set. A message
+//! *waits* for a member while it is unread, still exists, and should notify them.
 //!
 //! This consumer runs behind the log by that time, so its stored position is all the state that a
 //! new leader needs. A message makes the event only if it is the oldest one that waits for the
@@ -48,7 +49,7 @@ struct Reader<'a> {
     own: OwnValue,
 }
 
-/// Whether a member wants to hear of this entry, as far as the group knows.
+/// Whether this entry should notify the member, judging only by the member's row in the group.
 fn concerns(member: &Member, header: &EntryHeader) -> bool {
     let user = member.user.to_bytes();
     let own = member.row.self_.as_ref();

@@ -33,7 +33,8 @@ pub(crate) struct Webhook {
 }
 
 impl Webhook {
-    /// Fails with `invalid` if this node may not call the hook's URL, or its secret is malformed.
+    /// Creates the target for a hook's URL. Fails with `invalid` if this node may not call that
+    /// URL, or the hook's secret is malformed.
     pub(crate) fn new(
         port: Arc<dyn ClusterPort>,
         caller: Caller,

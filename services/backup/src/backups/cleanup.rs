@@ -1,6 +1,6 @@
 //! Deletes what the backup no longer needs, and checks that no later series hides the one that the
 //! cluster is writing. The leader of the meta shard does this after each change of the settings,
-//! and once a day.
+//! and once a day. A *series* is an unbroken sequence of backups. A restore uses the latest one.
 
 use anyhow::Context;
 use folkmoot_replication::placement::FOUNDER;

@@ -1,6 +1,7 @@
 //! Keeps two clusters that run from [copied data folders](crate::folder_copies) from writing their
 //! logs into one series, where a restore would mix them. Nobody can tell which is the real one, so
-//! neither writes.
+//! neither writes. A *series* is an unbroken sequence of backups, in which a log index refers to
+//! only one entry.
 
 use std::time::Duration;
 

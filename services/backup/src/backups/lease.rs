@@ -140,8 +140,8 @@ mod tests {
 
     use super::*;
 
-    /// The ends of the leases, in seconds. The first look takes `takes`, and the machine sleeps for
-    /// `slept_ms` during it. The third one finds a claim.
+    /// Returns the end of each lease that is set, in seconds. The first read of the claim lasts
+    /// `takes`, and the machine sleeps for `slept_ms` during it. The third read finds a claim.
     async fn leases(takes: Duration, slept_ms: u64) -> Vec<u64> {
         let (start, looks, slept) = (Instant::now(), &Cell::new(0), &Cell::new(0));
         let read_claim = || async move {

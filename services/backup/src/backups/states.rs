@@ -1,4 +1,5 @@
-//! Saves the states of the shards and the kit: once a week, and when the backup has lost them.
+//! Saves snapshots (*states*) of the shards, and the cluster's keys and configuration (the *kit*):
+//! once a week, and when the backup has lost them.
 
 use std::collections::BTreeMap;
 

@@ -1,4 +1,4 @@
-//! Makes restored shards a cluster whose only node is the founder.
+//! Turns restored shards into a cluster with a single node, the *founder* (a cluster's first node).
 
 use std::collections::BTreeMap;
 
@@ -88,8 +88,9 @@ pub(super) fn hand_to_founder(
     Ok(meta)
 }
 
-/// A region settles again if the founder is abroad. An unfinished settling also continues at home,
-/// because the shards of other regions may still have reports that must move.
+/// Restarts the settling of each region whose jurisdiction the founder is outside of. Settling
+/// removes a region's data from nodes that may not store it. An unfinished settling continues even
+/// inside the jurisdiction, because shards of other regions may still have reports to move.
 fn restart_settling(meta: &mut MetaState, now_ms: u64) {
     let before = meta.regions.clone();
     settle_again(meta, now_ms);
@@ -126,8 +127,9 @@ fn leave_only_founder(nodes: &mut Vec<NodeRecord>, replaced: NodeId) -> anyhow::
     Ok(())
 }
 
-/// The founder's region may have been on its way out, but now has the only node. It keeps its heir
-/// only if its data has come under the heir's jurisdiction, which it must never leave.
+/// Cancels the removal of the founder's region, which now has the only node, by clearing its heir:
+/// the region that takes over its shards. The heir stays only if the data has come under the heir's
+/// jurisdiction, which it must never leave.
 fn undo_removal_of_founders_region(meta: &mut MetaState) {
     let founder = meta.nodes.iter().find(|node| node.id == FOUNDER.0);
     let returning = meta.regions.iter().position(|region| {

@@ -145,8 +145,8 @@ impl Survivor {
         }
     }
 
-    /// Builds a store in `folder` in which the founder takes the place of the node `me`, and has all
-    /// shards. Returns its meta state.
+    /// Builds a store in `folder` for a new cluster whose only node has all shards, and takes the
+    /// place of the node `me`. Returns the new cluster's meta state.
     ///
     /// # Errors
     /// When the stores are damaged, or the disk fails.

@@ -29,7 +29,7 @@ const MENTION: &str = "mention of somebody whom people.jsonl lacks";
 const AUTHOR: &str =
     "person whom people.jsonl lacks: a disabled user gets their message or reaction";
 
-/// The fields that contain records, and the fields of these.
+/// The name of each field that contains nested records, with the field names of those records.
 const INNER: [(&str, &str); 6] = [
     ("picture", File::FIELDS),
     ("rules", Rules::FIELDS),
@@ -96,7 +96,8 @@ fn each_object(
     })
 }
 
-/// An application's pack can have thousands of such groups, so they share one note.
+/// Adds a note to the report that counts the groups without an owner. They share one note, because
+/// an application's pack can have thousands of them.
 fn note_groups_without_owner(draft: &mut Draft) {
     let lacks_owner = |(group, members): &&(Group, Vec<Member>)| {
         let has_owner = members.iter().any(|member| member.role == Role::Owner);

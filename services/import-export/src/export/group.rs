@@ -1,4 +1,4 @@
-//! Writes groups as a pack.
+//! Writes groups as a *pack*, the ZIP format that imports read.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::iter::Peekable;

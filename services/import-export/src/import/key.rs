@@ -10,7 +10,8 @@ use super::Import;
 use crate::format::Group;
 use crate::services::{patiently, wait};
 
-/// The reason for leaving out a new group. Its members would have the conversation twice.
+/// The reason for leaving out a new group whose key is taken: its members would otherwise have the
+/// conversation twice.
 pub(super) const TAKEN: &str = "group whose key another group has";
 
 fn key_of(group: &Group) -> Option<&str> {

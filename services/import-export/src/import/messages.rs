@@ -1,4 +1,5 @@
-//! Adds the messages of one group, with their threads, edits and reactions.
+//! Adds the messages of one group, with their threads, edits and reactions. An entry's *key* is a
+//! hash of its id in the source, by which an import finds it in the log.
 
 use std::collections::BTreeSet;
 

@@ -1,4 +1,6 @@
-//! Reads a case from all regions that have it.
+//! Reads a case from all regions that have it. A *case* collects the reports and decisions about
+//! one message, group or user. Each region keeps its part in a *record*, a log that only nodes
+//! write.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};

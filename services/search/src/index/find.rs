@@ -1,4 +1,5 @@
-//! Finds the messages that may match a query, in the order of hits.
+//! Finds the messages that may match a query, in the order of hits. Hits are ordered by *rank*,
+//! which says how closely the text matches, and then by time.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BinaryHeap};
@@ -40,7 +41,8 @@ pub(crate) type SearchedGroups = BTreeMap<GroupId, Searched>;
 pub(crate) struct Candidates {
     /// The positions of the candidates, the highest first.
     pub(crate) positions: Vec<Position>,
-    /// The last candidate for [`Rank::Exact`], if [`CHECKED_FOR_ORDER`] has ended that rank.
+    /// The last candidate for [`Rank::Exact`], if the search stopped collecting that rank at the
+    /// limit [`CHECKED_FOR_ORDER`].
     last_exact: Option<Position>,
 }
 

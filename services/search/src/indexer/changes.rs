@@ -1,4 +1,5 @@
-//! The work that waits for the thread of the index.
+//! The work that waits for the thread of the index. A group's *head* is the stored summary of its
+//! log, which changes with each new entry.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;

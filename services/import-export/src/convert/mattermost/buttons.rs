@@ -10,7 +10,8 @@ use crate::report::Skipped;
 /// The ids of Matterpoll's buttons that are no options.
 const MANAGING: [&str; 4] = ["resetVote", "addOption", "deletePoll", "endPoll"];
 
-/// Older versions of Matterpoll give their buttons no ids, so the address tells them apart.
+/// Whether a button is an option of a Matterpoll poll, and not one that manages the poll. This also
+/// checks the URL, because older versions of Matterpoll give their buttons no ids.
 fn is_option(button: &Value) -> bool {
     let address = text(&button["integration"]["url"]);
     !MANAGING.contains(&text(&button["id"])) && (address.is_empty() || address.contains("/vote/"))

@@ -88,7 +88,7 @@ fn outside_organization(lists: &[Vec<Affiliation>]) -> Option<BTreeSet<&str>> {
     Some(outside.map(|person| person.id.as_str()).collect())
 }
 
-/// The people who are visitors in each list that has them.
+/// Returns the people who are outside the workspace of every list that contains them.
 fn outside_workspaces(lists: &[Vec<Affiliation>]) -> BTreeSet<&str> {
     let (mut outside, mut inside) = (BTreeSet::new(), BTreeSet::new());
     for people in lists {
