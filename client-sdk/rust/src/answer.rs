@@ -11,7 +11,7 @@ pub(crate) trait Answer: Sized {
     fn from_body(body: Body) -> Result<Self>;
 }
 
-/// The edge only confirms the request.
+/// The empty answer, for requests that the edge only confirms.
 impl Answer for () {
     fn from_body(body: Body) -> Result<Self> {
         match body {

@@ -185,7 +185,8 @@ impl Client {
         &self.inner.files
     }
 
-    /// The cache of what the user has seen, unless it has turned out to be somebody else's.
+    /// The cache of what the user has seen. `None` if the local store has no cache, or has turned
+    /// out to belong to another user or cluster.
     pub(crate) fn archive(&self) -> Option<&Arc<dyn Archive>> {
         let is_foreign = matches!(self.inner.ended.get(), Some(ClientError::WrongStore { .. }));
         self.inner.shared.archive.as_ref().filter(|_| !is_foreign)

@@ -91,7 +91,7 @@ struct Run {
     nearest: NearestEdge,
     renewal: Renewal,
     pausing: Option<Pausing>,
-    /// The next attempt to connect begins with this edge.
+    /// The edge of an earlier session, which the next connection attempt tries first.
     last_edge: Option<LastEdge>,
     /// The number of consecutive failed connection attempts.
     failures: u32,

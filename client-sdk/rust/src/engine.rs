@@ -52,8 +52,7 @@ use marks::Marks;
 use prepared::Prefetched;
 use watches::Watches;
 
-/// If the edge does not answer a Hello within this time, the client tries
-/// another edge.
+/// Timeout for the edge's response to a `Hello`, after which the client tries another edge.
 const HELLO_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// The settings of an engine.
@@ -111,7 +110,7 @@ pub(crate) struct Output {
     pub(crate) store_waiters: Vec<oneshot::Sender<()>>,
     pub(crate) events: Vec<Event>,
     pub(crate) frames: Vec<Bytes>,
-    /// The edges that the current one recommends.
+    /// The list of recommended edges, if the connected edge has sent a new list.
     pub(crate) edges: Option<Edges>,
 }
 

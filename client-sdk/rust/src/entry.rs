@@ -92,7 +92,8 @@ impl Entry {
         self.opening()?.ok()
     }
 
-    /// Removes nick and body, as the erasure of a person demands.
+    /// Removes the sender's nick and the body, as required when the sender's personal data is
+    /// erased.
     pub(crate) fn blank(&mut self) {
         self.header.nick.clear();
         self.header.blank = true;
@@ -113,8 +114,9 @@ impl Entry {
         Kind::try_from(self.header.kind).unwrap_or(Kind::Unspecified)
     }
 
-    /// The state that this message or edit gives a streamed message. An encrypted conversation has
-    /// none: a node could otherwise write into its messages.
+    /// The state of a streamed message (a text written piece by piece) as of this message or edit.
+    /// Always `Streaming::None` in an encrypted conversation, because a node could otherwise write
+    /// into its messages.
     #[must_use]
     pub fn streaming(&self) -> Streaming {
         match self.group.is_encrypted() || self.erased {

@@ -313,8 +313,8 @@ impl People {
     }
 }
 
-/// Admins invite users. So do all members if the group is open or its [`Rules`](crate::Rules) let
-/// members add others.
+/// Invitations and requests to join. Admins can invite users. So can all members if the group is
+/// open or its [`Rules`](crate::Rules) let members add others.
 impl Group {
     /// Makes a link with which users can join.
     ///

@@ -56,7 +56,8 @@ const EVENTS: usize = 200;
 const SHORT_WAIT: Duration = Duration::from_secs(3);
 /// After a wait has timed out at `SHORT_WAIT`, waits for the same thing are skipped for this long.
 const SKIP_WAITS_FOR: Duration = Duration::from_secs(10);
-/// How long a writer still waits during `SKIP_WAITS_FOR`, because the home may be back.
+/// The reduced timeout for a key check before sending, which applies for `SKIP_WAITS_FOR` after
+/// such a check has timed out. The check is not skipped, because the group's home may be back.
 const WRITER_WAIT: Duration = Duration::from_millis(700);
 /// Interval at which a device that waits for its keys asks for them, because it can miss the node's
 /// push.

@@ -34,9 +34,9 @@ pub(crate) enum KeyNews {
 /// How long a reader waits for missing keys.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Patience {
-    /// A few seconds, and not at all without a session.
+    /// Waits a few seconds, or not at all if the client has no session.
     Brief,
-    /// Until one attempt to fetch the keys has succeeded or failed.
+    /// Waits until one attempt to fetch the keys has succeeded or failed.
     OneAttempt,
     /// Retries until the nodes have answered. A device without its user's keys waits only for a
     /// while.
@@ -49,7 +49,7 @@ pub(crate) enum Patience {
 pub(crate) enum Showing<'a> {
     /// The message is shown in a view. The `Arc` lives as long as that view is open.
     InView(&'a Message, &'a Arc<()>),
-    /// An edit of a message that the view does not have.
+    /// A view has received this edit, but has not loaded the message that it changes.
     PastView(&'a Entry),
     /// An entry of the log, delivered by a stream. It can be an edit.
     InStream(&'a Entry),

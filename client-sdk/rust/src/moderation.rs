@@ -12,7 +12,7 @@ use crate::group::Group;
 use crate::message::SendOptions;
 use crate::receipt::Sent;
 
-/// Each method waits until the change is committed.
+/// Edits, recalls and moderation. Each method that makes a change waits until it is committed.
 impl Group {
     /// Replaces the text of this user's own message, and removes its kind and data.
     /// [`Group::edit_text`] keeps them, and [`Group::edit_with`] sets them.

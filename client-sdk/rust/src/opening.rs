@@ -28,7 +28,8 @@ const PREVIEWS_AT_ONCE: usize = 16;
 /// conversations.
 const PREVIEW_TIMEOUT: Duration = Duration::from_secs(3);
 
-/// The error for a node that returns another message for a seq than the application was given.
+/// The error for when a node returns a different message for a seq than the message that the
+/// application was given earlier.
 fn message_swapped() -> Fault {
     let detail = "the node has another message there than the one that was shown: open the conversation again";
     Fault::new(Code::TargetNotFound, detail)

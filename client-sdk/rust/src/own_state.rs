@@ -22,7 +22,7 @@ use crate::mutex::Mutex;
 use crate::open_groups::RowChange;
 use crate::store::Archive;
 
-/// A draft is saved when its user has not written for this time.
+/// How long after the user's last change a draft is uploaded.
 const SAVE_AFTER: Duration = Duration::from_secs(3);
 /// Delay before the client retries a failed request for changes, or a failed save of drafts.
 const RETRY: Duration = Duration::from_secs(5);
@@ -87,7 +87,7 @@ pub(crate) struct Own {
     missed: Notify,
     /// Whether the home may have lost changes, so that the whole state must be read again.
     is_doubted: AtomicBool,
-    /// Whether the task was started, or must never start.
+    /// Prevents a start of the sync task: true once the task was started, and after `stay_empty`.
     is_used: AtomicBool,
     /// The runtime for the task. It is kept here because applications can write drafts from outside
     /// a runtime.
@@ -99,7 +99,7 @@ pub(crate) struct Own {
 }
 
 impl Own {
-    /// Must be called inside a Tokio runtime.
+    /// Creates an empty state, without starting the sync task. Call this inside a Tokio runtime.
     pub(crate) fn new(
         archive: Option<Arc<dyn Archive>>,
         groups: broadcast::Sender<RowChange>,

@@ -361,7 +361,8 @@ mod tests {
         }
     }
 
-    /// The outcome, and the number of answers that were not asked for.
+    /// Runs `ask_with_retries` on these scripted answers. Returns its result, and the number of
+    /// answers left unused.
     async fn ask_through(answers: Vec<std::result::Result<bool, Code>>) -> (Option<bool>, usize) {
         let answers = RefCell::new(answers.into_iter());
         let ask = || {

@@ -164,8 +164,8 @@ pub struct Settings {
     change: SettingsChange,
 }
 
-/// Admins change name, topic, announcement and pins, and the owner everything. In a direct group,
-/// both members pin messages.
+/// Methods that build the change. Admins may change the name, topic, announcement and pins, and the
+/// owner may change every setting. In a direct group, both members may pin messages.
 impl Settings {
     /// Creates an empty change.
     pub fn new() -> Self {

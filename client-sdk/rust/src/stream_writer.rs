@@ -37,8 +37,8 @@ const PIECE_PAUSE: Duration = Duration::from_millis(100);
 /// Interval at which an idle writer shows that it is alive, and asks whether somebody has stopped
 /// its message. Also the minimum delay before a retry after a failed piece.
 const ASK_EVERY: Duration = Duration::from_secs(1);
-/// After this time without new text, a writer stops asking, so that a forgotten message is marked
-/// as interrupted.
+/// Time without new text after which a writer stops sending its keep-alive requests, so that a
+/// forgotten message is marked as interrupted.
 const IDLE_MAX: Duration = Duration::from_hours(1);
 
 /// A function that sends the placeholder of a text's next message, given the number of earlier

@@ -206,8 +206,7 @@ impl View {
         self.messages.get(seq).filter(|_| !self.messages.hides(seq))
     }
 
-    /// The messages of this client that come after all others, because they are
-    /// not in the log yet.
+    /// This client's messages that are not in the log yet. Show them after all other messages.
     #[must_use]
     pub fn unsent(&self) -> Vec<Unsent> {
         self.unsent.list()

@@ -16,7 +16,7 @@ use folkmoot_wire::{Code, Fault};
 
 use crate::app::accounts::Refused;
 
-/// Only proxies add these headers.
+/// The headers that reveal a proxied request, because only proxies add them.
 const OF_PROXIES: [&str; 6] = [
     "forwarded",
     "via",

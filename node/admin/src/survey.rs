@@ -34,7 +34,7 @@ pub(crate) struct Survey {
     pub located: BTreeSet<NodeId>,
     pub is_development: bool,
     pub has_backup: bool,
-    /// In milliseconds since 1970.
+    /// When the survey was taken, in milliseconds since 1970.
     pub now_ms: u64,
 }
 

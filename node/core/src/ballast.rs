@@ -75,7 +75,7 @@ impl Ballast {
         }
     }
 
-    /// Reserves the blocks without writing them.
+    /// Creates or grows the file to `size` bytes, by allocating disk blocks without writing them.
     fn grow_to(&self, size: u64) -> std::io::Result<()> {
         let file = File::options().create(true).append(true).open(&self.file)?;
         Ok(rustix::fs::fallocate(

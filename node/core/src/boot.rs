@@ -135,7 +135,7 @@ pub struct Running {
     pub console_origin: String,
     /// The networks of the trusted proxies, whose `X-Forwarded-For` header names the client.
     pub proxies: Networks,
-    /// Admits new nodes without a token.
+    /// The secret with which new nodes can join without a join token; `None` if none is configured.
     pub join_secret: Option<JoinSecret>,
     folder: Folder,
     acme: Acme,

@@ -105,7 +105,8 @@ impl DiskUsage {
     }
 }
 
-/// Whether people write in this group, unlike in a self group or a record.
+/// Whether this group is a conversation between people, and not a user's self group (their private
+/// data) or a record (an internal log of the cluster).
 fn is_conversation(group: &GroupId) -> bool {
     group.self_user().is_none() && !group.is_record()
 }

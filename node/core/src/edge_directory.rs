@@ -18,7 +18,8 @@ use crate::node::Node;
 
 /// Time between two updates.
 const UPDATE_INTERVAL: Duration = Duration::from_secs(1);
-/// A change of the load by this many percent of the node's capacity is published immediately.
+/// The smallest change of the load that is published immediately, in percent of the node's
+/// capacity.
 const NEWS_PERCENT: u32 = 5;
 /// Number of updates after which the node publishes smaller changes too.
 const UPDATES_BEFORE_REPUBLISH: u32 = 15;

@@ -12,7 +12,7 @@ use folkmoot_wire::proto::{
 use folkmoot_wire::{Code, Fault, GroupId};
 use prost::Message;
 
-/// Refuses a request that would show a node something of an encrypted conversation.
+/// Refuses a request that would reveal plain content of an encrypted conversation to a node.
 pub(crate) fn check(request: &Request) -> Result<(), Fault> {
     let (group, what) = match request {
         Request::Send(send) => return check_send(send),

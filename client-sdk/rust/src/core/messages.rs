@@ -41,7 +41,8 @@ pub struct Message {
     /// The current text. `None` if the entry has none or only files, if it is
     /// unreadable, and if the message was recalled.
     pub text: Option<String>,
-    /// In an encrypted conversation: why this device cannot read the message. Show it as a line.
+    /// In an encrypted conversation: why this device cannot decrypt the message. Show this reason
+    /// in place of the text.
     pub unreadable: Option<Unreadable>,
     /// In an encrypted conversation: which of the sender's keys signed the message. If there are
     /// several, the least certain one.

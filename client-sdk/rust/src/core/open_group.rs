@@ -315,7 +315,8 @@ impl OpenGroup {
         self.read.seq >= seq
     }
 
-    /// Whether a read mark at `seq` could end a mention, even if it does not move the cursor.
+    /// Whether a read mark at `seq` may cover a mention that is still unread, even if the mark does
+    /// not move the read cursor.
     pub(crate) fn may_have_mention(&self, seq: u64) -> bool {
         self.mentions_read < seq.min(self.last_mention)
     }
@@ -394,7 +395,7 @@ fn listed_mentions(row: &GroupSummary) -> u64 {
     listed.filter(|one| one.is_named_in_group()).count() as u64
 }
 
-/// Removes from a chat list row the mentions that a read mark at `seq` ends.
+/// Removes from a chat list row the unread mentions that count as read after a read mark at `seq`.
 pub(crate) fn end_mentions(row: &mut GroupSummary, seq: u64) {
     let before = listed_mentions(row);
     row.unread_mentions.retain(|one| !one.ends_at(seq));

@@ -375,7 +375,7 @@ impl Outbox {
         }
     }
 
-    /// The group of the latest attempt.
+    /// The group whose message was sent most recently. `None` before the first attempt to send.
     pub(crate) fn turn(&self) -> Option<GroupId> {
         self.turn
     }

@@ -14,7 +14,7 @@ use folkmoot_wire::proto::client_frame::Request;
 use folkmoot_wire::proto::{ClientFrame, Ping};
 use prost::Message;
 
-/// An edge counts as dead after this many unanswered heartbeats.
+/// Number of unanswered heartbeats after which an edge counts as dead.
 const SILENT_HEARTBEATS: u32 = 2;
 /// The client sends a ping if the edge is silent for this long while a request is open. While the
 /// response is missing, further pings follow, each after twice the previous delay.
@@ -26,7 +26,7 @@ const PROBE_AFTER_MAX: Duration = Duration::from_millis(1_500);
 const DOUBT_ROUND_TRIPS: u32 = 4;
 /// Minimum time that the edge has to answer a ping before the client tries other edges.
 const DOUBT_MIN: Duration = Duration::from_millis(300);
-/// The edge counts as dead if a ping is unanswered for this long, which is several times the
+/// Timeout for the answer to a ping, after which the edge counts as dead. It is several times the
 /// longest round trip.
 const PROBE_TIMEOUT: Duration = Duration::from_millis(2_500);
 /// The slowest upload speed to allow for, in bytes per second. An edge cannot

@@ -19,12 +19,12 @@ use folkmoot_wire::{GroupId, limits};
 use crate::entry::Entry;
 use reorder_buffer::ReorderBuffer;
 
-/// After this many fetches without progress, the client checks its resume point
-/// with the edge.
+/// Number of consecutive fetches without progress after which the client asks the edge to check its
+/// position in the log.
 const FUTILE_FETCHES: u32 = 3;
 
-/// If a reader of recent entries is more than this many entries behind, it skips to the newest
-/// ones.
+/// Maximum number of entries by which a reader of recent entries may lag. A reader that is further
+/// behind skips to the newest entries.
 const CATCH_UP_ENTRIES: u64 = 1_000;
 /// Maximum number of missed entries to fetch for a reader that stays at the end of the log.
 const NEWEST_ENTRIES: u64 = 50;

@@ -6,7 +6,8 @@ use folkmoot_wire::proto::EntryHeader;
 
 use super::messages::{HIDDEN_RUN_MAX, count_page};
 
-/// A [`Pager`] that goes on beyond its budget while a new view has nothing to show.
+/// Chooses the sizes of the fetches that fill a page of a view. Unlike a plain [`Pager`], it keeps
+/// fetching beyond the pager's budget while a new view has no message to show.
 #[derive(Debug)]
 pub(crate) struct ViewPager {
     pager: Pager,

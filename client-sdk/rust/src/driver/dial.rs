@@ -36,7 +36,7 @@ const WEBSOCKET_ROUND_TRIPS: u32 = 3;
 /// A newly opened connection to an edge, with its first stream.
 pub(crate) struct Dialed {
     pub(crate) edge: String,
-    /// The name that TLS has checked.
+    /// The edge's host name, against which TLS has checked the certificate.
     pub(crate) host: String,
     /// Whether the `Hello` is sent as early data with the handshake, before the edge has answered.
     pub(crate) is_early: bool,

@@ -23,7 +23,7 @@ const JITTER: Duration = Duration::from_secs(5);
 /// Number of round trip measurements for each edge. The shortest counts, because a busy device
 /// inflates the others.
 const MEASUREMENTS: usize = 3;
-/// After moving to a recommended edge, the client stays there for this time.
+/// How long the client ignores further recommendations after it has moved to a recommended edge.
 const MIN_STAY: Duration = Duration::from_secs(600);
 
 /// The state of the client's search for a nearer edge.

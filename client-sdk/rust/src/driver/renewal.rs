@@ -13,7 +13,7 @@ use super::{Dialing, Run, State, Step};
 use crate::error::{ClientError, Result};
 use crate::token::expires_at_ms;
 
-/// The first attempt to renew a token starts at most this long before it expires.
+/// Maximum time before a token's expiry at which the first attempt to renew the token starts.
 const LEAD: Duration = Duration::from_mins(1);
 /// Minimum delay before an attempt to renew the token. Edges still accept a token for some time
 /// after it expires.

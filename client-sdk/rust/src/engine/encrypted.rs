@@ -138,8 +138,9 @@ impl Engine {
         self.note_kind(item.group, item.send.kind());
     }
 
-    /// Decrypts a tentative entry. Returns `None` if that is not possible at once, or if the
-    /// sender's current keys did not sign it: such an entry appears only once it is committed.
+    /// Decrypts a tentative entry: a message that a region has accepted, but that is not in the log
+    /// yet. Returns `None` if decryption is not possible at once, or if the sender's current keys
+    /// did not sign the entry: such an entry appears only once it is committed.
     pub(super) fn open_tentative(
         &self,
         group: GroupId,

@@ -29,8 +29,8 @@ use crate::store::Record;
 /// Interval between activations while a member waits to be let into an encrypted conversation, in
 /// case the push is lost.
 const ASK_WHILE_WAITING: Duration = Duration::from_secs(5);
-/// An activation asks for the reactions and replies of the entries that the view has, plus this
-/// many more: those of its first page, or of entries that it has missed.
+/// Number of entries, beyond those in the view, whose reactions and replies an activation asks for.
+/// These cover the view's first page, or entries that the view has missed.
 const FURTHER_RESPONSES: u64 = 100;
 
 type Waiter = oneshot::Sender<Result<Activated>>;
@@ -45,8 +45,8 @@ struct ActiveGroup {
     activation: Option<Activated>,
     /// Whether an `Activate` or a `Hello` with this group is still unanswered.
     asked: bool,
-    /// Whether the Hello's answer for this group is still expected. A later
-    /// Activate replaces it.
+    /// Whether the response to this group's activation in the `Hello` is still expected. False once
+    /// a later `Activate` request has replaced that activation.
     awaits_hello: bool,
     failures: u32,
     not_before: Option<Duration>,

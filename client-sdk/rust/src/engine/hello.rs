@@ -19,7 +19,8 @@ pub(crate) struct Greeting {
     pub(crate) region: String,
     pub(crate) node: NodeId,
     pub(crate) user: UserId,
-    /// The address of the edge, if it recommends itself.
+    /// The address of the connected edge, from the list of recommended edges in its `Welcome`.
+    /// `None` if that list does not include this edge.
     pub(crate) address: Option<String>,
     /// Whether the edge has agreed to the feature "signals".
     pub(crate) has_signals: bool,

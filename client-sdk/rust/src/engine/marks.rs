@@ -179,7 +179,8 @@ impl Engine {
         }
     }
 
-    /// Handles the answer to a mark. The next one waits until `not_before`.
+    /// Handles the edge's confirmation of the read mark at `seq`. The group's next read mark is not
+    /// sent before `not_before`.
     pub(super) fn marked(&mut self, group: GroupId, seq: u64, not_before: Duration) {
         if let Some(mark) = self.marks.0.get_mut(&group)
             && mark.sent == seq

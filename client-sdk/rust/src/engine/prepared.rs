@@ -9,7 +9,8 @@ use folkmoot_wire::proto::server_frame::Body;
 /// The state of the incremental sync of one list, such as the contacts.
 #[derive(Debug, Default)]
 pub(super) struct Changes {
-    /// The application has the changes up to this time. `None`: it has never asked.
+    /// The sync cursor: the application has all changes of the list up to this time. `None` if the
+    /// application has never requested the list.
     since: Option<u64>,
     /// The value of `since` that the last `Hello` carried.
     asked: u64,

@@ -13,7 +13,8 @@ use tokio::io::{AsyncReadExt, AsyncSeekExt};
 use super::place;
 use crate::error::{ClientError, Result};
 
-/// Cameras write the GPS location within this many bytes from the start of a photo.
+/// Number of bytes at the start of a photo that are searched for the GPS location. Cameras write it
+/// within this range.
 const METADATA: u64 = 1024 * 1024;
 /// Maximum number of MP4 boxes to inspect in a movie.
 const BOXES: usize = 10_000;

@@ -166,8 +166,9 @@ impl Keyring {
             .collect()
     }
 
-    /// Decrypts entries of one group. With `Patience::Endless`, if one may become readable later,
-    /// also waits up to `ASK_FOR_KEYS_EVERY` for the keys to change, so that the caller can retry.
+    /// Decrypts entries of one group. With `Patience::Endless`, if an entry may become readable
+    /// later, also waits up to `ASK_FOR_KEYS_EVERY` for the keys to change, so that the caller can
+    /// retry.
     pub(super) async fn open_with(
         self: Arc<Self>,
         entries: Vec<Entry>,

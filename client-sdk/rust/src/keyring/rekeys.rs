@@ -24,8 +24,8 @@ const REKEYS: usize = 12;
 /// Maximum number of attempts to read a conversation while its list of members lags behind its
 /// keys.
 const READS: u32 = 8;
-/// With each lost race against another device, the maximum delay before the retry grows by this
-/// much.
+/// The step by which a retry delay grows: with each repeated read of the keys and members, and, as
+/// the maximum of a random delay, with each race lost against another device.
 const PAUSE: Duration = Duration::from_millis(100);
 /// Maximum number of changes of the readers that are stored for a conversation.
 const CHANGES_KEPT: usize = 500;

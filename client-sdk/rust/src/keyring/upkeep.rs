@@ -29,7 +29,7 @@ const BACKOFF_STEPS_MAX: u32 = 12;
 /// Interval between checks of the user's own keys, because a session can outlast a key package.
 const RENEW_EVERY: Duration = Duration::from_hours(24);
 
-/// Conversations whose keys need a check, each with the chain of its head if that is known.
+/// Conversations whose keys need a check, each with the chain hash at its newest entry if known.
 type Unchecked = Vec<(GroupId, Bytes)>;
 
 /// The background task that runs the scheduled key checks, and retries failed ones.

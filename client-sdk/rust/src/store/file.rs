@@ -15,7 +15,7 @@ use super::{LocalStore, Record, Saved, StoreError};
 const MAGIC: &[u8] = b"folkmoot client store 1\n";
 /// Minimum size of a file before it is compacted, in bytes.
 const COMPACT_BYTES: u64 = 1024 * 1024;
-/// The file is rewritten when it is this many times larger than necessary.
+/// The file is compacted when it has grown to this multiple of its size after the last compaction.
 const COMPACT_FACTOR: u64 = 4;
 
 /// The suffix of the separate file that lists the best edges.

@@ -103,9 +103,10 @@ impl Ownership {
         self.0.send_modify(|state| state.claim.is_contested = true);
     }
 
-    /// Completes the records that the client is about to store. Adds the claim if it has changed.
-    /// If the user has turned out not to be the owner, also takes back their messages, which the
-    /// owner's next client would send in the owner's name.
+    /// Adds to the records that the client is about to store: the [`Claim`] if it has changed, and,
+    /// if the user has turned out not to be the owner, a `Record::Refused` for each message that
+    /// this user queued. The owner's next client would otherwise send those messages in the owner's
+    /// name.
     pub(crate) fn complete(&self, records: &mut Vec<Record>) {
         // Nobody waits for these changes, so wake nobody.
         self.0.send_if_modified(|state| {

@@ -67,7 +67,8 @@ fn paused(before: &MetaState, after: &MetaState, now_ms: u64) -> Vec<Entry> {
     entries
 }
 
-/// Returns an entry for each key of a laptop that has ended with its person's role or sessions.
+/// Returns an audit log entry for each API key from `folkmoot login` that was removed because its
+/// person's role or sessions ended.
 fn ended_laptop_keys(before: &MetaState, after: &MetaState) -> Vec<Entry> {
     let mut entries = Vec::new();
     for key in &before.api_keys {

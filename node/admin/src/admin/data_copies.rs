@@ -75,7 +75,8 @@ async fn list(running: &Running, group: GroupId) -> Result<DataCopies, Fault> {
 }
 
 /// Lists the copies on `node`, and marks those stored outside the jurisdiction of `home`. Until a
-/// node has settled, its files can still contain deleted data, which is listed as remains.
+/// node has confirmed that it has purged a region's data, its files can still contain deleted data,
+/// which is listed as `CopyContent::Remains`.
 fn judge(placement: &Placement, home: RegionId, node: NodeId, found: NodeCopies) -> Vec<DataCopy> {
     let Some(name) = placement.node(node).map(|record| named(node, record)) else {
         return Vec::new();

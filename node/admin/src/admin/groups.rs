@@ -253,7 +253,9 @@ pub(super) async fn log(
     }))
 }
 
-/// Checks that a caller with the right to read groups may read this one.
+/// Checks that a caller with the right to read groups may read `group`. Unless the caller is on the
+/// node's machine, it must be an ordinary group, and `reason` (for the audit log) must not be
+/// empty.
 pub(super) fn check_may_read(caller: &Caller, group: GroupId, reason: &str) -> Result<(), Fault> {
     // An operator on the node's machine can also read its disk.
     if caller.way == Way::Machine {

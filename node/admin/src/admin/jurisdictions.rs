@@ -25,8 +25,8 @@ const SAFE_VOTERS: usize = 3;
 const STAYS_ABROAD: &str = "Some data stays abroad afterwards, such as ids and audit logs. The manual's page on data \
     residency lists it.";
 
-/// Sets the jurisdiction. No node has to answer: a node abroad that is down stays unsettled until
-/// it has deleted its copies.
+/// Sets the jurisdiction of regions. No node has to answer: a node outside the jurisdiction that is
+/// down stays in `unsettled_nodes` until it has deleted its copies of the regions' data.
 pub(super) async fn set(
     admin: AdminState,
     Json(request): Json<JurisdictionRequest>,

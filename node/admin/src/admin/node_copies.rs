@@ -20,7 +20,7 @@ use crate::words::counted;
 const TOPIC: &str = "data_copies";
 /// How long a node may take for its answer, because it may have to list its files.
 const WAIT: Duration = Duration::from_secs(20);
-/// Maximum number of entries, and of their bytes, that a search of a record reads at once.
+/// Limits of one read in `has_held_copy`: `PAGE_ENTRIES` log entries, and `PAGE_BYTES` bytes.
 const PAGE_ENTRIES: usize = 256;
 const PAGE_BYTES: usize = 1 << 20;
 
@@ -31,7 +31,8 @@ pub(super) struct NodeCopies {
     /// For each copy: what it consists of, where it is kept, and a text for operators, such as the
     /// number of files.
     pub(super) copies: Vec<(CopyContent, CopyMedium, String)>,
-    /// What the node does or waits for, if it has a region to settle.
+    /// A text for operators: what the node is doing or waiting for while a region is "settling",
+    /// that is, while nodes outside the region's jurisdiction delete their copies of its data.
     pub(super) settling: String,
     /// The ids of the regions that the node may not store, and of which it has no remains.
     pub(super) clean_regions: Vec<u16>,
@@ -114,7 +115,8 @@ async fn copies_here(running: &Running, group: GroupId) -> Result<NodeCopies, Fa
     })
 }
 
-/// Whether this node's replica of `record` has a copy of a message of `group`.
+/// Whether this node's replica of `record`, an internal log of the cluster, holds an evidence copy
+/// of a message of `group`.
 async fn has_held_copy(store: &dyn Store, record: GroupId, group: GroupId) -> Result<bool, Fault> {
     let (id, mut after) = (group.to_bytes(), 0);
     loop {

@@ -34,7 +34,8 @@ pub(super) fn shards_of<'a>(
     placement.shards().filter(is_kept)
 }
 
-/// The nodes that have yet to confirm the settling of a region, or of those that it has taken over.
+/// The ids of the nodes that have yet to confirm that `region`, or a removed region that it has
+/// taken over, has "settled": that the copies of its data outside its jurisdiction are deleted.
 pub(super) fn unsettled_nodes(placement: &Placement, region: &RegionRecord) -> BTreeSet<u32> {
     let regions = placement.state().regions.iter();
     let kept = regions.filter(|kept| kept.id == region.id || kept.heir == region.id);

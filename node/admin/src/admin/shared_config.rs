@@ -83,7 +83,8 @@ fn moves_bucket(changes: &SharedConfigChange) -> bool {
     (PLACE_OF_BUCKET.iter()).any(|key| changes.values.contains_key(*key))
 }
 
-/// Like [`moves_bucket`], but not for the removal of a key.
+/// Whether the changes set `s3_bucket` or `s3_endpoint` to a value. Unlike in [`moves_bucket`],
+/// removing either key does not count.
 fn names_bucket(changes: &SharedConfigChange) -> bool {
     let mut values = (PLACE_OF_BUCKET.iter()).filter_map(|key| changes.values.get(*key));
     values.any(|value| !value.is_null())

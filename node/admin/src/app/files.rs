@@ -13,7 +13,7 @@ use ring::digest;
 use super::policy::POLICY;
 
 const INDEX: &str = "index.html";
-/// The build puts a hash of this length into the names of files that never change.
+/// Number of characters of the content hash that the build puts into the names of immutable files.
 const NAME_HASH_LEN: usize = 8;
 
 /// A file of a page.

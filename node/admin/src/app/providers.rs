@@ -66,7 +66,7 @@ async fn methods(State(running): Node) -> impl IntoResponse {
 enum Page {
     App,
     Console,
-    /// The app, for a person who is signed in and attaches the provider.
+    /// The app, where a person who is already signed in links the provider to their account.
     Attach,
 }
 
@@ -230,7 +230,8 @@ struct LogoutForm {
     logout_token: String,
 }
 
-/// Back-channel logout. Errors have the form of OAuth 2.0, which providers expect.
+/// Handles an OpenID Connect back-channel logout: ends the sessions that the provider's logout
+/// token names. Errors have the form of OAuth 2.0, which providers expect.
 async fn logout(
     State(running): Node,
     Path(name): Path<String>,

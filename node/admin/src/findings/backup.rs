@@ -5,7 +5,7 @@ use folkmoot_ports::restored::is_paused;
 use super::finding::{Area, Finding};
 use crate::survey::Survey;
 
-/// The backup is critically behind if it lags by more than this, in milliseconds.
+/// The lag above which the backup counts as critically behind, in milliseconds.
 const BEHIND_MS: u64 = 15 * 60_000;
 /// Maximum time between two checks of the backup before a finding advises one, in milliseconds.
 const UNCHECKED_MS: u64 = 35 * 86_400_000;

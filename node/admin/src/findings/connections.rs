@@ -6,8 +6,8 @@ use folkmoot_replication::meta::creators::Credential;
 use super::finding::{Area, Finding};
 use crate::survey::Survey;
 
-/// Returns the detail for a finding if an event of this hook waits because it was refused. A test or
-/// another event that the receiver accepts does not end that.
+/// Returns the detail for a finding if this hook's receiver has refused an event, which still waits
+/// for delivery. The finding stays even if the receiver accepts a test or another event.
 fn stuck_reason(survey: &Survey, hook: u32) -> Option<&'static str> {
     let is_stuck = survey.deliveries(hook).any(|one| !one.stuck.is_empty());
     is_stuck.then_some("events that it has refused still wait: see `folkmoot hook ls`")

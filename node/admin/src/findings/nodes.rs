@@ -13,7 +13,7 @@ use crate::survey::Survey;
 use crate::words::{counted, size};
 
 const DAY_MS: u64 = 86_400_000;
-/// A disk that is forecast to be full within this time is a finding. In milliseconds.
+/// The time, in milliseconds, within which a disk must be forecast to fill up to cause a finding.
 const FULL_SOON_MS: u64 = 7 * DAY_MS;
 
 /// Returns the regions that have several nodes, none of which answers. Such a region gets one

@@ -17,7 +17,7 @@ use super::first_byte_timeout::FirstByteTimeout;
 #[derive(Clone)]
 pub struct RelayAcceptor<A> {
     pub(super) gate: A,
-    /// `None`: all connections are HTTP.
+    /// The forwarder (the media server for calls). `None` if all connections are treated as HTTP.
     pub(super) calls: Option<Arc<NodeForwarder>>,
 }
 

@@ -121,7 +121,7 @@ impl NodeReport {
 #[serde(default)]
 pub(crate) struct ArrivedGroups {
     pub at_ms: u64,
-    /// `None`: the provider sent no list.
+    /// The names of the person's groups at the provider; `None` if the provider sent no list.
     pub groups: Option<Vec<String>>,
     /// Whether the person was in an allowed group.
     pub allowed: bool,
@@ -143,7 +143,7 @@ impl ArrivedGroups {
 #[serde(default)]
 pub(crate) struct BackupPart {
     pub failure: Option<String>,
-    /// The span of time whose data a restore would lose.
+    /// How far the backup lags, in milliseconds: a restore would lose the data of this time span.
     pub age_ms: u64,
     /// The time since the last successful check of the backup, or since the backup began.
     pub checked_age_ms: u64,

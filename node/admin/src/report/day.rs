@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 /// `STEP_MS` is the length of a step, and `STEPS` is the number of steps in a day.
 pub(crate) const STEP_MS: u64 = 5 * 60_000;
 pub(crate) const STEPS: u64 = 288;
-/// Estimating the growth of the data needs more than this many steps (one hour).
+/// The number of steps (one hour) that must be exceeded before the data's growth is estimated.
 const STEPS_FOR_GROWTH: usize = 12;
 
 /// The statistics of one five-minute step, or of a part of one.

@@ -76,7 +76,8 @@ pub(super) fn start(
     })))
 }
 
-/// Chromium ignores a port below 1024, except for 80 and 443 at a public address.
+/// Whether Chromium ignores this address for calls. It ignores ports below 1024, except for 80 and
+/// 443 at a public address.
 fn is_ignored_by_chromium(address: SocketAddr) -> bool {
     let is_private = match address.ip().to_canonical() {
         IpAddr::V4(ip) => {

@@ -59,7 +59,8 @@ pub(super) fn give_up_key(folder: &Folder, has_other_holder: bool) -> std::io::R
 /// The cluster's CA, backed by the files in the data folder.
 struct FolderCa {
     folder: Folder,
-    /// A task holds this lock while it writes the files of the CA.
+    /// The CA's certificate and keys in memory. A task holds the lock while it writes the CA's
+    /// files.
     held: RwLock<Held>,
 }
 

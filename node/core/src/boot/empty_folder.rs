@@ -12,7 +12,8 @@ use super::Running;
 use crate::config::{Config, ConfigError};
 use crate::roles::has_owner;
 
-/// This file is in the data folder until an operator has confirmed the new cluster.
+/// The name of the marker file that is in the data folder until an operator confirms the new
+/// cluster.
 pub(super) const UNCONFIRMED: &str = "unconfirmed";
 
 /// What an operator is told about a cluster that is not confirmed.

@@ -16,7 +16,7 @@ use crate::edge_directory::Published;
 /// cluster.
 const DRAIN_TIMEOUT: Duration = Duration::from_secs(10);
 const POLL: Duration = Duration::from_millis(100);
-/// This file exists while a temporary node deletes its data.
+/// The name of the marker file that exists while a temporary node deletes its data.
 const CLEARING: &str = "clearing";
 /// The files and folders that a temporary node deletes. The rest stays, because the data folder may
 /// also hold the operator's files, and a certificate worth keeping.

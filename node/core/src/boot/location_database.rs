@@ -34,7 +34,8 @@ pub(super) fn keep(
     Ok(Some(AbortOnDropHandle::new(task)))
 }
 
-/// Returns whether the file had a new database.
+/// Loads the database into `steering` if its file has changed. Returns whether it loaded a
+/// database.
 fn load(file: &mut WatchedFile, steering: &Steering) -> anyhow::Result<bool> {
     let Some(bytes) = file.read_if_changed()? else {
         return Ok(false);

@@ -218,7 +218,8 @@ struct Follower {
 
 #[derive(Default)]
 struct Applied {
-    /// The shared values, and the paused keys for tokens. `None`: nothing is applied yet.
+    /// The shared values and the names of the paused token keys, as last applied. `None` if nothing
+    /// is applied yet.
     input: Option<(Values, Vec<&'static str>)>,
     differences: Differences,
     creators: AddressCreators,

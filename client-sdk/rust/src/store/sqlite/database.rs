@@ -28,8 +28,8 @@ use crate::store::{Claim, Identity, Record, Saved, SavedMessage, StoreError};
 
 /// Marks the file as a store of this client (`PRAGMA application_id`).
 const APPLICATION: i32 = 0x666d_6f74;
-/// The version of the tables (`PRAGMA user_version`). Earlier versions differ only in what their
-/// search index has of a text.
+/// The version of the tables (`PRAGMA user_version`). Earlier versions differ only in how texts are
+/// indexed for search.
 const VERSION: i32 = 3;
 /// The value of `PRAGMA auto_vacuum` with which a file can shrink.
 const INCREMENTAL: i32 = 2;

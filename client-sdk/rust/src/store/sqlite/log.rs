@@ -14,7 +14,7 @@ use crate::core::messages::Message;
 use crate::entry::Entry;
 use crate::searchable::searchable;
 
-/// The limits on size and age are enforced each time this many entries have been stored.
+/// Number of entries stored between two checks of the store's limits on size and age.
 const CHECK_EVERY: usize = 1_000;
 
 /// The stored form of an entry, in the column `entry` of the table `entries`.

@@ -96,8 +96,8 @@ impl Database {
     }
 }
 
-/// The FTS5 query for at least the texts that match a pattern. `None` if the index cannot narrow
-/// the search.
+/// Builds an FTS5 query that finds all texts that match `pattern`, and possibly others too. `None`
+/// if the index cannot narrow the search.
 fn condition(pattern: &Pattern) -> Option<String> {
     // Words contain no quotes.
     let substring =

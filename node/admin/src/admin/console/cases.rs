@@ -199,8 +199,8 @@ pub(in crate::admin) async fn decide(
     }))
 }
 
-/// Closes the cases that a sweep of `author`'s messages settles, for a sweep that was not begun
-/// from a case.
+/// Closes the moderation cases that are resolved by a sweep (a bulk recall) of `author`'s messages
+/// since `since_ms`. Used for a sweep that was not begun from a case.
 pub(super) async fn close_swept_cases(
     admin: &Admin,
     caller: &Caller,

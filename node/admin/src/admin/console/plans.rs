@@ -60,8 +60,9 @@ impl Plan {
         plan
     }
 
-    /// Says whose data goes to which nodes. A plan includes the pending moves of other regions,
-    /// which could otherwise seem to take data out of its jurisdiction.
+    /// Adds to the summary one sentence for each region, naming the nodes to which its data moves.
+    /// A plan includes the pending moves of other regions, which could otherwise seem to take data
+    /// out of its jurisdiction.
     fn name_regions_of_moves(&mut self, after: &Placement) {
         let mut targets: BTreeMap<&str, BTreeSet<String>> = BTreeMap::new();
         for change in &self.moves {
