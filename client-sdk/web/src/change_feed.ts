@@ -6,7 +6,7 @@ import type { Session } from "./session.ts";
 
 export interface FeedHooks {
   session(): Session | undefined;
-  /** Resolves when the list has what the store has. */
+  /** Resolves when the list has been loaded from the store. */
   restored(): Promise<void> | undefined;
   /** Brings the list up to date with `readPages`. */
   update(session: Session): Promise<void>;

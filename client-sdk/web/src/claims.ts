@@ -25,7 +25,10 @@ export function bearerOf(token: string): Bearer {
   return { hash: hex(blake3(new TextEncoder().encode(token))) };
 }
 
-/** Two different tokens can belong to one user, so they only tell users apart if both have a subject. */
+/**
+ * Compares the users whom two tokens name. Two different tokens can belong to one user, so the result is `other` only
+ * if both have a subject.
+ */
 export function compareBearers(one: Bearer | undefined, other: Bearer): "same" | "other" | "unknown" {
   if (one === undefined) return "unknown";
   if (one.issuer === other.issuer && one.subject === other.subject && one.hash === other.hash) return "same";

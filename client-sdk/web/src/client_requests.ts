@@ -38,7 +38,7 @@ export abstract class ClientRequests extends Emitter<ClientEvents> {
   abstract group(id: string): Group;
   abstract media(group: string): Media;
   abstract request<K extends ReplyCase>(request: RequestShape, expect: K): Promise<Reply<K>>;
-  /** @internal Throws while the client is disconnected. */
+  /** @internal Returns the current session. Throws while the client is disconnected. */
   protected abstract need(): Session;
   /** @internal */
   protected abstract get hasEncryption(): boolean;

@@ -23,7 +23,9 @@ import { hiddenUnread, isHidden } from "./own_values.ts";
 import type { Cursor } from "./roster.ts";
 import { notifyAbout } from "./settings.ts";
 
-/** What the list says about an encrypted last message that has no plain line. */
+/**
+ * Returns the fields for an encrypted last message whose text is not shown: why it is unreadable, or `doubtfulText`.
+ */
 function withoutLine({ entry, change = entry, sender }: NonNullable<GroupSummary["last"]>): Partial<LastLine> {
   const { unreadable, signer = "current" } = (change && openings.get(change)) ?? {};
   if (change === undefined || signer === "current") return { ...(unreadable && { unreadable }) };
@@ -98,7 +100,10 @@ export function withNames(known: Known, nameOf: (user: string) => string | undef
   return { ...known, shown: { ...known.shown, others: renamed } };
 }
 
-/** The number of messages that the user has read. A cursor beyond the loaded entries lacks that count. */
+/**
+ * Returns the number of messages that the user has read. For a cursor at or beyond the head, it uses the row's count,
+ * because a cursor beyond the loaded entries has none.
+ */
 export const readCount = ({ shown, count }: Known, cursor: Cursor | undefined): number =>
   cursor === undefined ? 0 : cursor.seq >= (shown.headSeq ?? Infinity) ? count : cursor.count;
 

@@ -1,4 +1,4 @@
-/** An edit replaces all of a message's content, so one that changes only the text must repeat the rest. */
+/** Edits the text of a message. An edit replaces all of the content, so it must repeat everything but the text. */
 import { fromBinary } from "@bufbuild/protobuf";
 import { act, encodeBody } from "./act.ts";
 import { inWords } from "./attachments.ts";

@@ -25,7 +25,7 @@ export abstract class GroupLive extends GroupRequests {
   #counts: CountSender | undefined;
   #view: View | undefined;
   #growingTexts: Promise<GrowingTexts> | undefined;
-  /** Pieces of streamed messages up to this seq may have been missed. */
+  /** The highest seq of the streamed messages whose pieces this client may have missed. */
   #missedUpToSeq = 0;
   /**
    * Number of consecutive refusals to watch the group. It sets the backoff of `#retryTimer`, the timer of the next attempt.
@@ -100,7 +100,7 @@ export abstract class GroupLive extends GroupRequests {
     };
   }
 
-  /** @internal */
+  /** @internal The options that `want` has turned on. */
   get wanted(): OpenOptions {
     return this.#wanted;
   }
@@ -139,7 +139,7 @@ export abstract class GroupLive extends GroupRequests {
     this.emit("viewers", undefined);
   }
 
-  /** @internal */
+  /** @internal Records that pieces of the streamed messages up to the seq `head` may have been missed. */
   protected missedPieces(head: number): void {
     this.#missedUpToSeq = head;
     this.#withTexts((texts) => texts.missed(head));
@@ -153,7 +153,7 @@ export abstract class GroupLive extends GroupRequests {
     refresh();
   }
 
-  /** @internal */
+  /** @internal Handles a push of signals: emits its counts, values and viewers, and applies its pieces of text. */
   protected takeSignals({ counts, values, pieces, viewers }: Signals): void {
     if (counts.length > 0) this.emit("counts", new Map(counts.map(({ name, count }) => [name, Number(count)])));
     for (const { sender, name, value } of values) {

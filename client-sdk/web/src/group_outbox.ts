@@ -21,7 +21,7 @@ import type { View } from "./view.ts";
 const anchorOf = ({ seq, chain }: Entry): Anchor => ({ seq, chain: hex(chain) });
 
 export class GroupOutbox {
-  /** The session whose server has confirmed the timeline. */
+  /** The session whose server has confirmed that the timeline matches its log. */
   checkedIn: Session | undefined;
   /** If set, the error with which the group refuses new items. */
   refusal: FolkmootError | undefined;
@@ -93,7 +93,7 @@ export class GroupOutbox {
     return this.#outbox.flush(this.#id);
   }
 
-  /** Whether a server has confirmed this entry of the timeline. */
+  /** Whether the timeline has this entry, and the server of `session` has confirmed the timeline. */
   confirms(session: Session, { seq, chain }: Anchor): boolean {
     return (
       this.checkedIn === session &&

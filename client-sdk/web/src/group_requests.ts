@@ -37,7 +37,7 @@ export abstract class GroupRequests extends Emitter<GroupEvents> {
   protected readonly requestQueue: RequestQueue;
   /** @internal */
   protected readonly idBytes: Uint8Array;
-  /** A private field, so that a log of the group cannot show the client's token. */
+  /** The group's options. The field is private, so that logging the group cannot print the client's token. */
   readonly #options: LiveOptions;
 
   constructor(bytes: Uint8Array, options: LiveOptions) {
@@ -55,7 +55,7 @@ export abstract class GroupRequests extends Emitter<GroupEvents> {
 
   abstract settings(): Promise<GroupSettings>;
   abstract get knownSettings(): GroupSettings | undefined;
-  /** @internal Throws while the client is disconnected. */
+  /** @internal Returns the current session. Throws while the client is disconnected. */
   protected abstract need(): Session;
   /** @internal The message in the view, if the group has one. */
   protected abstract loaded(seq: number): Message | undefined;

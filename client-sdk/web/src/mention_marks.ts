@@ -1,6 +1,6 @@
 /**
- * Unread mentions. They do not follow the read positions, which the user's own messages move too: a server lists each
- * one until a mark ends it.
+ * Tracks unread mentions. They are independent of the read position, which also moves when the user sends a message: a
+ * server lists each mention until an explicit read mark clears ("ends") it.
  */
 import { remember } from "./collections.ts";
 import type { Entry } from "./entry.ts";
@@ -45,7 +45,7 @@ export class MentionMarks {
   /** For a group, a thread or a message, the seq up to which its mentions are read. */
   readonly #read = new Map<string, number>();
 
-  /** Takes a new record of the outbox. */
+  /** If this new record of the outbox is a read mark, remembers which mentions it ends. */
   take(record: Waiting): void {
     const { group } = record;
     if (record.kind === "mark") this.#raise(`${group} group`, record.mentionsTo ?? record.seq);

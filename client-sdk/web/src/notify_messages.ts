@@ -24,7 +24,10 @@ export async function readCurrent(client: Folkmoot, id: string, seq: number): Pr
   return messages.find((message) => !message.recalled && !client.hides(id, message.seq));
 }
 
-/** The newest unread mention outside of threads, or the newest unread reply or mention in the followed ones. */
+/**
+ * Reads the newest unread mention outside threads. With `isInThread`, reads the newest unread reply in the followed
+ * threads instead, or with `isMention` too, the newest unread mention there.
+ */
 export async function readNewestUnread(
   client: Folkmoot,
   id: string,

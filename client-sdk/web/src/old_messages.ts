@@ -18,7 +18,7 @@ interface OldMessage {
   readonly files: readonly Pick<WaitingFile, "about" | "begun">[];
 }
 
-/** Resolves when the outbox has the message. A page that is still open keeps its own until it closes. */
+/** Moves an old message into the outbox. If the page that queued it is still open, waits until that page closes. */
 export async function takeOver(store: Store, oldId: string): Promise<void> {
   const move = (): Promise<void> =>
     store.withFiles(async (cipher) => {

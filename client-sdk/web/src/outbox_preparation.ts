@@ -177,7 +177,7 @@ export class Preparation {
     await this.#host.update(item, { attachments: [...given, ...uploaded], files: undefined });
   }
 
-  /** Throws `file_lost` unless the store has all files of the item. */
+  /** Reads the item's files and previews from the store. Throws `file_lost` if a file is missing. */
   async #readFiles({ record: { id, files = [] } }: Item): Promise<(Blob | undefined)[]> {
     const { store } = this.#host;
     const stored = store === undefined ? [] : await readFiles(store, id, 2 * files.length);

@@ -124,7 +124,10 @@ export function newMessageOf(text: string, post: Omit<QueuedPost, "text">): NewM
   };
 }
 
-/** Adds the files of a post to its message, and begins their uploads. Returns these, unless all are done. */
+/**
+ * Adds a post's files to its message, and starts their uploads. Returns the message, and the uploads unless all are
+ * done.
+ */
 export function withUploads(
   message: NewMessage,
   files: QueuedPost["files"] = [],

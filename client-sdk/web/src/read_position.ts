@@ -78,7 +78,10 @@ export class ReadPosition {
     return this.#mentions.unread(this.#group, [...unreadMentions, ...news.flatMap((entry) => mentionsBy(entry, me))]);
   }
 
-  /** Whether a mark is worth a request although it moves no cursor, as after the user has sent a message. */
+  /**
+   * Whether a read mark at `seq` may clear an unread mention. Such a mark is worth a request even if it moves no
+   * cursor, as after the user has sent a message.
+   */
   #endsMention(seq: number, canWait: boolean): boolean {
     // Without a row, only a server knows the mentions before the timeline.
     if (!canWait && this.#hooks.row() === undefined) return seq > this.#mentions.readTo(this.#group);

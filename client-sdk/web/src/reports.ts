@@ -105,7 +105,9 @@ export class Reports extends Emitter<ReportsEvents> {
     await this.#answer(id, text);
   }
 
-  /** @internal */
+  /**
+   * @internal Replaces `notices` with those that are unexpired at the time `now`, and emits an event if they differ.
+   */
   take(notices: readonly ModeratorNotice[], now: number): void {
     const current = notices.filter(({ until }) => until > now);
     if (JSON.stringify(current) === JSON.stringify(this.#notices)) return;

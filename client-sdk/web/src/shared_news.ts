@@ -10,7 +10,7 @@ import type { PushBody } from "./session.ts";
 
 export class SharedNews {
   readonly #list: Conversations;
-  /** The bumps that are held back until the list of conversations has their unread count, by group. */
+  /** By group, the bumps (notices of new entries) held back until the list of conversations has their unread count. */
   readonly #bumps = new Map<string, { readonly seq: number; readonly mentioned: boolean }>();
 
   constructor(list: Conversations, bump: (news: Bumped) => void) {

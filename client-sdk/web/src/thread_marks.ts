@@ -42,7 +42,7 @@ export class ThreadMarks {
   /** The read positions that the tabs have marked, by thread. A server's response can be older than these. */
   readonly #read = new Map<string, number>();
 
-  /** Takes a new item of the outbox. */
+  /** If this new item of the outbox marks a thread, remembers its read position and whether the user follows it. */
   take({ record, done }: Item): void {
     if (record.kind !== "threadMark") return;
     const { group, root, seq } = record;

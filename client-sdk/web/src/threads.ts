@@ -67,7 +67,7 @@ export class Threads extends Emitter<ThreadsEvents> {
     return this.#followed;
   }
 
-  /** Whether a server has named the threads. Until then, `followed` is empty. */
+  /** Whether the followed threads have been loaded from a server. Until then, `followed` is empty. */
   get loaded(): boolean {
     return this.#isLoaded;
   }
@@ -126,7 +126,7 @@ export class Threads extends Emitter<ThreadsEvents> {
     return this.#answer?.groups.length === 0;
   }
 
-  /** @internal The client asks for an `Opening`. */
+  /** @internal Called when the client requests an `Opening`, the data that comes with a group's activation. */
   asking(): void {
     this.#forgetMarks = this.#marks.asking(this.#group);
   }

@@ -5,9 +5,9 @@ import { Code, FolkmootError, LocalCode } from "./errors.ts";
 const UNKNOWN_OUTCOME: readonly number[] = [LocalCode.Disconnected, Code.Deadline, Code.Unavailable];
 
 /**
- * Each `attempt` must send the same id, and the first one needs a connection. Once an attempt has had no answer, this
- * waits through lost connections, and rejects only with a final refusal, or when the client stops. If the cluster has
- * forgotten the id by then, it rejects with `outcome_unknown`.
+ * Repeats `attempt` until its outcome is known. Each attempt must send the same id, and the first needs a connection.
+ * Once an attempt has had no answer, this waits through lost connections, and rejects only with a final refusal, or
+ * when the client stops. If the cluster has forgotten the id by then, it rejects with `outcome_unknown`.
  */
 export function untilAnswered<T>(attempt: () => Promise<T>): Promise<T> {
   return withRetries(attempt, (error, failures) => {

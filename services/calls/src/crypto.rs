@@ -246,7 +246,8 @@ impl DtlsProvider for Ring {
         })
     }
 
-    /// Always DTLS 1.2, which every client speaks, in packets of `dimpl`'s 1,150 bytes.
+    /// Creates a DTLS instance. It always uses DTLS 1.2, which every client supports, and `dimpl`'s
+    /// packet size of 1,150 bytes.
     fn new_dtls(
         &self,
         cert: &DtlsCert,

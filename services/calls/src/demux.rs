@@ -103,9 +103,9 @@ pub struct Arrival {
 }
 
 impl Arrival {
-    /// Returns `None` if the packet is too large, if too many of the connection's packets are
-    /// queued, or if it is STUN but neither a check with the endpoint's password nor an answer to a
-    /// check of ours.
+    /// Wraps a received packet. Returns `None` if it is too large, if too many of the connection's
+    /// packets are queued, or if it is STUN but neither a check with the endpoint's password nor an
+    /// answer to a check of ours.
     pub fn new(
         endpoint: Arc<ConnectionEndpoint>,
         from: SocketAddr,

@@ -1,4 +1,5 @@
-//! The interface of the forwarder (SFU) for the rest of the node.
+//! The interface of the forwarder (SFU) for the rest of the node. A *seat* is one device's place in
+//! a call.
 
 use std::collections::HashMap;
 use std::io;

@@ -2,7 +2,8 @@
 
 use std::time::{Duration, Instant};
 
-/// In an [`Allowance`], a smaller packet counts as this many bytes, since it causes as much work.
+/// The minimum size that an [`Allowance`] charges for a packet, since small ones cause as much
+/// work.
 pub const LEAST_BYTES: usize = 200;
 
 /// The level of load: how much is in use of the bandwidth for calls, or of a thread's CPU core.

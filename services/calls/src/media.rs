@@ -40,7 +40,7 @@ impl Track {
         matches!(self, Self::ScreenSound | Self::Screen)
     }
 
-    /// Units of its RTP timestamps in a second.
+    /// The number of RTP timestamp units per second for this kind of track.
     pub(crate) fn clock_rate(self) -> u32 {
         if self.is_picture() { 90_000 } else { 48_000 }
     }

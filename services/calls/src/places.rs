@@ -1,4 +1,5 @@
-//! Assigns sources to the receiving tracks of a seat.
+//! Assigns sources to the receiving tracks of a seat. A *seat* is one device in a call, and a
+//! *source* is one track that a seat sends.
 
 use crate::media::Source;
 use crate::stream::Stream;

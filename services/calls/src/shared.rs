@@ -131,7 +131,7 @@ impl Shared {
         self.seats.iter().map(|seats| seats.load(Relaxed)).sum()
     }
 
-    /// The load on the bandwidth for calls.
+    /// Returns the level of load, by the share of the bandwidth for calls that is in use.
     pub fn load(&self, now: Instant) -> Load {
         let sent = || self.bytes_out.load(Relaxed) + self.bytes_to_nodes.load(Relaxed);
         Load::of(self.sent.lock().rate(now, sent), self.most_bytes)

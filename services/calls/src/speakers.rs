@@ -1,5 +1,6 @@
 //! Decides which seats have a turn to send, and ranks the voices by the audio levels that their
-//! senders report.
+//! senders report. A *seat* is one device in the call. Only a limited number of seats, those with a
+//! *turn*, send.
 
 use std::cmp::Reverse;
 use std::time::{Duration, Instant};

@@ -116,7 +116,8 @@ impl fmt::Debug for Srtp {
 }
 
 impl Srtp {
-    /// `material` is what DTLS exports (RFC 5764, section 4.2). `None` for an unknown profile.
+    /// Derives the session keys from `material`, which DTLS exports (RFC 5764, section 4.2).
+    /// Returns `None` for an unknown profile.
     pub fn new(profile: SrtpProfile, material: &[u8], is_dtls_client: bool) -> Option<Self> {
         let (gcm, key_bytes, salt_bytes) = match profile {
             SrtpProfile::AES128_CM_SHA1_80 => (None, 16, 14),

@@ -30,7 +30,7 @@ struct Feed {
 #[derive(Debug, Default)]
 pub struct Stream {
     feed: Option<Feed>,
-    /// The highest numbers sent, and when that packet was recorded.
+    /// The highest numbers sent. `last_at` is when that packet was recorded.
     last: Numbers,
     last_at: Option<Instant>,
     /// When the present second began, and the seqs that were skipped in it.

@@ -1,4 +1,5 @@
-//! Counts each user's seats in all calls of the node, so that no single user can fill the node.
+//! Counts each user's seats in all calls of the node, so that no single user can fill the node. A
+//! *seat* is one device's place in a call.
 
 use std::collections::HashMap;
 use std::sync::Arc;

@@ -1,4 +1,5 @@
-//! Encodes the frames that several modules send to clients.
+//! Encodes the frames that several modules send to clients. An entry is *tentative* if another
+//! region accepted it while its group's home was unreachable.
 
 use bytes::Bytes;
 use folkmoot_wire::GroupId;

@@ -164,7 +164,7 @@ impl Outbound {
         }
     }
 
-    /// Wakes the writer, unless it waits for its turn.
+    /// Wakes the writer task, unless a [`turns::Turn`] is queued that will wake it.
     pub fn wake(&self) {
         if !self.waits_for_turn.load(Ordering::SeqCst) {
             self.filled.notify_one();
@@ -219,7 +219,7 @@ impl Outbound {
         }
     }
 
-    /// Returns true if the reply is queued, or if the queue is closed.
+    /// Runs `write` if a reply of `len` bytes fits. Returns true if it ran, or the queue is closed.
     fn write_if_room(
         &self,
         len: usize,

@@ -1,6 +1,7 @@
 //! Which users are connected to this edge, and which users its clients watch.
 //!
-//! [`folkmoot_actions::presence`] describes how presence works.
+//! [`folkmoot_actions::presence`] describes how presence works. Here a user's *home* is the node
+//! that collects the user's presence from all edges.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;

@@ -1,8 +1,9 @@
 //! Checks whether users have access to groups, and in particular whether suspended sessions
 //! still have it.
 //!
-//! The fan-out suspends a session when the edge has missed entries, because one of them may
-//! have ended the membership of the user.
+//! The fan-out suspends a session when the edge has missed entries, because one of them may have
+//! ended the membership of the user. A user's *self group* is the private group for their own data,
+//! and its region is their *home*.
 
 use std::sync::Arc;
 use std::time::Duration;

@@ -265,7 +265,7 @@ impl Session {
     }
 }
 
-/// Tells the client to repeat its request in a moment.
+/// The error that tells the client to repeat its request in a moment.
 pub(crate) fn not_yet() -> Fault {
     Fault::from(Code::Unavailable).retry_after(limits::BUSY_RETRY_MS)
 }

@@ -94,7 +94,8 @@ impl Media {
         Ok(notes)
     }
 
-    /// The last seq of the part that has this entry, and the latest timestamp of its rows.
+    /// Finds the part of the archive that has the entry `seq`. Returns that part's last seq, and
+    /// the latest timestamp of its rows.
     async fn part_of(&self, group: GroupId, seq: u64) -> Result<(u64, u64), Fault> {
         let port = &self.cluster_port;
         let after = RowKey::Part(seq.saturating_sub(1)).to_bytes();

@@ -128,7 +128,7 @@ pub(crate) struct DownloadQuery {
     invite: String,
 }
 
-/// Where the part of the log begins whose files a reader may have.
+/// The start of a reader's visible history. The reader may download the files from there on.
 enum HistoryStart {
     At(u64),
     /// The reader is a watcher, whose history begins when they began to watch.

@@ -1,4 +1,5 @@
-//! Asks the log which of the entries that name a file are recalled, cut or undone by a restore.
+//! Asks the log which of the entries that name a file are recalled, cut or undone by a restore. An
+//! entry is *cut* when retention has deleted it from the log.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -10,7 +11,7 @@ use folkmoot_wire::{Code, Fault, GroupId, ObjectId, limits};
 
 use crate::Media;
 
-/// Whether a read includes the entries that have expired, but that retention has not cut yet.
+/// Whether a read includes the entries that have expired, but that retention has not deleted yet.
 #[derive(Clone, Copy)]
 pub(crate) enum Expired {
     Hidden,

@@ -31,8 +31,8 @@ impl Histories {
         }
     }
 
-    /// Takes entries that name the file, and caches and returns the seq of the newest message among
-    /// them. An edit counts with the seq of its message. `None` if no entry still has its body.
+    /// Returns and caches the seq of the newest message among `entries`, which all name the file.
+    /// An edit counts with the seq of its message. `None` if no entry still has its body.
     pub(crate) async fn note(&self, file: ObjectId, entries: &[SealedEntry]) -> Option<u64> {
         let message_of = |entry: &SealedEntry| {
             let seq = entry.decode_header().ok()?.seq;

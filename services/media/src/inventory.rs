@@ -41,7 +41,7 @@ pub(crate) fn origin_of(record: &StoredObject) -> Option<Origin> {
 /// What the inventory knows about one file.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Entry {
-    /// `None` until this node has seen the file's record.
+    /// The file's group and uploader. `None` until this node has seen the file's record.
     pub(crate) origin: Option<Origin>,
     /// The file's group. `None` until the first comparison with other nodes.
     pub(crate) group: Option<GroupId>,

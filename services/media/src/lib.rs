@@ -172,7 +172,8 @@ impl fmt::Debug for Media {
     }
 }
 
-/// What the fence of the store must know about a cluster with this meta state.
+/// Tells the store's fence, which blocks writes by an outdated copy of the cluster, whether this
+/// cluster is live or was restored from a backup.
 fn cluster_state(state: &MetaState, now_ms: u64) -> ClusterState {
     match is_paused(state) {
         true => ClusterState::Restored {

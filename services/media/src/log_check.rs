@@ -2,7 +2,7 @@
 //! if its node was down during the recall or the store refused the update.
 //!
 //! An entry has *ended* when it is recalled or cut. A file has ended when no entry, row or
-//! tentative message uses it any longer.
+//! tentative message uses it any longer. *Cut* means deleted from the log by retention.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;

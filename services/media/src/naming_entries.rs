@@ -1,4 +1,5 @@
-//! Searches the log of a group for the entries that name certain files.
+//! Searches the log of a group for the entries that name certain files. An entry *names* the files
+//! that it has as attachments. It is *cut* once retention deletes it.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;

@@ -1,4 +1,6 @@
-//! The finished files of this node, or of all nodes if they are in S3, and the record of each.
+//! The finished files of this node, or of all nodes if they are in S3, and the record of each. A
+//! file's *record* is its metadata. A *withdrawn* file is unreadable, and awaits its deletion. The
+//! store's *fence* blocks changes that could harm another copy of the cluster.
 
 use std::collections::BTreeSet;
 use std::path::Path;

@@ -1,4 +1,5 @@
-//! Keeps parts of files from other nodes or from S3 on the disk of this node, up to a limit.
+//! Keeps parts of files from other nodes or from S3 on the disk of this node, up to a limit. A disk
+//! is *abroad* for a group outside its jurisdiction. It then gets no *permit* to write.
 
 use std::collections::BTreeSet;
 use std::io;

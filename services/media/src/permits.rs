@@ -1,5 +1,6 @@
 //! Every write of a file's content to this node's disk needs a *permit*, which a node abroad does
-//! not get. The permits in use show which writes began before a jurisdiction was set.
+//! not get. The permits in use show which writes began before a jurisdiction was set. A node is
+//! *abroad* for a group if it is outside the jurisdiction of the group's home region.
 
 use std::sync::{Arc, Weak};
 

@@ -1,4 +1,6 @@
-//! Which nodes should store a file, and which may have it.
+//! Which nodes should store a file, and which may have it. A node is *abroad* for a group if it is
+//! outside the jurisdiction of the group's home region, and otherwise *at home*. *Voters* are the
+//! voting members of a shard's Raft group.
 
 use folkmoot_ports::restored;
 use folkmoot_wire::{GroupId, NodeId, ObjectId, version};

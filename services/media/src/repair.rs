@@ -1,7 +1,9 @@
 //! The anti-entropy loop. It compares the files of this node with where they belong, and copies,
 //! recovers or deletes replicas until both agree.
 //!
-//! A file that is where it belongs costs no I/O until the next hourly scan.
+//! A file that is where it belongs costs no I/O until the next hourly scan. A file belongs on its
+//! *storage nodes*; a replica elsewhere is *surplus*. A node is *abroad* for a group if it is
+//! outside the jurisdiction of the group's home region.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 use std::time::Duration;

@@ -1,7 +1,8 @@
 //! Moves single files between nodes, and from the folder into the bucket.
 //!
-//! A node that has a file asks another one to store it. That one reads the file part by part, as for
-//! a download, and answers when it is on its disk.
+//! A node that has a file asks another one to store it. That one reads the file part by part, as
+//! for a download, and answers when it is on its disk. A replica is *surplus* if its node is not
+//! among the *storage nodes*, where the file belongs.
 
 use std::collections::BTreeSet;
 use std::io::{self, Write};

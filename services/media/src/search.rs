@@ -1,7 +1,8 @@
 //! Deletes files that nobody needs any longer: those that no message has named within a day, and
 //! those whose messages were recalled or deleted. Each replica is usually notified of its messages
 //! at once; this search also catches what the node has missed. If anything cannot be read, the file
-//! stays.
+//! stays. A file's *record* is its metadata. A *withdrawn* file is unreadable, and awaits its
+//! deletion.
 
 use std::collections::{BTreeMap, BTreeSet};
 

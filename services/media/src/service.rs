@@ -1,4 +1,5 @@
-//! Handles the requests of the edge and of other nodes to the media service.
+//! Handles the requests of the edge and of other nodes to the media service. A file's *record* is
+//! its metadata. A *withdrawn* file is unreadable, and awaits its deletion.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;

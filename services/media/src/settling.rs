@@ -1,5 +1,6 @@
-//! Finds what this node's disk has of a group's files, and deletes what a jurisdiction forbids there.
-//! Replicas move home like those of any former voter: see [`crate::repair`].
+//! Finds what this node's disk has of a group's files, and deletes what a jurisdiction forbids
+//! there. Replicas move home like those of any former voter: see [`crate::repair`]. A node is
+//! *abroad* for a group if it is outside the jurisdiction of the group's home region.
 
 use std::collections::BTreeSet;
 
@@ -19,7 +20,7 @@ const LOOKUPS_AT_ONCE: usize = 32;
 /// An upload, a replica or a withdrawal record on this node's disk. Cached parts do not count.
 struct Stored {
     file: ObjectId,
-    /// `None` if the file's record is unreadable.
+    /// The file's group. `None` if the file's record is unreadable.
     group: Option<GroupId>,
     form: Form,
 }
@@ -53,8 +54,8 @@ impl Media {
         self.parts.clear().await.map_err(disk)
     }
 
-    /// Deletes this node's replicas of those files of `record` whose entries are erased. It skips
-    /// the grace period, because no message can name such a file again.
+    /// Deletes this node's replicas of the files in the group `record` whose entries are erased. It
+    /// skips the grace period, because no message can name such a file again.
     ///
     /// # Errors
     /// While such a file may be left.

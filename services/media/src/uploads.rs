@@ -26,7 +26,7 @@ use crate::objects::failed;
 pub(crate) const IDLE_TIMEOUT: Duration = Duration::from_secs(60);
 /// Bytes that are written to disk at once.
 const BUFFER: usize = 256 * 1024;
-/// When `turns` exceeds this size, the uploads without an active request are removed from it.
+/// Size of the map of upload locks (`turns`) above which the unused locks are removed.
 const TURNS_MAX: usize = 1_024;
 /// Extension of the file that holds an upload's record.
 const RECORD: &str = "about";

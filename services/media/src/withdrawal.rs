@@ -4,7 +4,9 @@
 //!
 //! A message whose attachments have passed the check may still be in flight, and would bring the
 //! file back. So the deletion waits for a grace period, during which all regions must answer and
-//! can hand over their tentative messages.
+//! can hand over their tentative messages. A *record* is a file's metadata. The store's *fence*
+//! keeps all files while another copy of the cluster, such as the original of a restored one, may
+//! need them.
 
 use std::sync::{Arc, PoisonError};
 use std::time::Duration;
@@ -28,9 +30,9 @@ const OWNER_WAIT: Duration = Duration::from_secs(1);
 const HANDOVER_MS: u64 = 60_000;
 
 impl Media {
-    /// Updates the record of a file with `is_named`, and withdraws the file if that returns false.
-    /// Then tries to delete it. If it is too early for that, a later search for unused files
-    /// deletes it.
+    /// Calls `is_named`, which may update the file's record and returns whether the file is still
+    /// in use. If it is not, withdraws the file and tries to delete it. If it is too early for
+    /// that, a later search for unused files deletes it.
     pub(crate) async fn withdraw_unless(
         &self,
         group: GroupId,

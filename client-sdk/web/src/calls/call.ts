@@ -39,7 +39,7 @@ const RECONNECT_MS = 60_000;
 const BACKOFF_STEPS = 5;
 /** Interval at which a connected call records the time, in order to notice that the device has slept. */
 const PULSE_MS = 1_000;
-/** Time between two attempts to renew the seat. */
+/** Time between two attempts to renew the seat (this device's place in the call) with a newer token. */
 const RENEW_MS = 5_000;
 /** How long the connection stays open after hanging up, so that the leave message can still be sent. */
 const GOODBYE_MS = 500;

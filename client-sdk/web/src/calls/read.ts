@@ -21,7 +21,7 @@ export interface CallInfo {
   readonly seats: number;
   /** For how many more milliseconds this user's devices ring; 0 if they do not ring. */
   readonly ringMs: number;
-  /** The user id of the caller. It and `callerName` are set only while `ringMs` is above 0. */
+  /** The caller's user id. This field and `callerName` are set only while `ringMs` is above 0. */
   readonly caller: string;
   readonly callerName: string;
 }
@@ -30,7 +30,7 @@ export function personOf({ seat, user, name, microphone, camera, screen, hand, r
   return { seat, user: userIdText(user), name, microphone, camera, screen, hand, reconnecting };
 }
 
-/** Resolves with undefined if no call is running in the group. */
+/** Reads the running call of a group. Resolves with undefined if there is none. */
 export async function readCall(client: Folkmoot, group: string): Promise<CallInfo | undefined> {
   const value = { group: groupIdBytes(group) };
   const { call, people, seats, ringMs, caller, callerName } = await client.request({ case: "getCall", value }, "call");

@@ -1,4 +1,4 @@
-/** Finds the calls for which this device rings, and ends each ring as soon as it has no reason any more. */
+/** Finds the incoming calls for which this device rings, and stops ringing when a call is answered or over. */
 import type { Folkmoot } from "../client.ts";
 import { Emitter } from "../emitter.ts";
 import { asError } from "../errors.ts";
@@ -82,7 +82,10 @@ export class Rings extends Emitter<RingsEvents> {
     return this.#list;
   }
 
-  /** Asks whether a group rings. Call it when you learn of a call in another way, such as by a push notification. */
+  /**
+   * Asks a server whether a call in this group rings for the user. Call it when you learn of a call in another way,
+   * such as by a push notification.
+   */
   check(group: string): void {
     void this.#fetchCall(group);
   }

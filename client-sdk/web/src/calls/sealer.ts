@@ -20,7 +20,7 @@ export async function checkSealing(client: Folkmoot, group: string): Promise<voi
 }
 
 export interface SealerHooks {
-  /** `sends` has changed. */
+  /** Called when the sealer's field `sends` has changed. */
   changed(): void;
   /** Called after an error that ends the call. */
   failed(error: FolkmootError): void;

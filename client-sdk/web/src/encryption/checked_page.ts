@@ -15,7 +15,7 @@ const KEY_BYTES = 32;
 const RECORD_MAX = 262_144;
 const LABEL = "folkmoot v1 checked page";
 
-/** A message that a reader has signed with their present keys. */
+/** A message whose signature was verified: a reader of the conversation has made it with their current keys. */
 export interface Checked {
   readonly key: Uint8Array;
   /** The proof of the message, whose last bytes are `content`. */

@@ -51,7 +51,7 @@ export interface Choice {
    * the approval is for a join that this device's user causes.
    */
   readonly join?: number | undefined;
-  /** Whether the user still waits for the first update of the keys that tries to let them in. */
+  /** Whether no update of the keys has tried to let this user in yet. */
   readonly isDue: boolean;
 }
 
@@ -116,8 +116,8 @@ export class Chosen {
   }
 
   /**
-   * Drops those of `choices` that were made for another membership. Returns the ids of the members whom the remaining
-   * ones cover.
+   * Drops the `choices` that were made for a different join of their user than the present one. Returns the ids of the
+   * members whom the remaining choices cover.
    */
   async remaining(group: string, choices: readonly Choice[], home: GroupKeysValue): Promise<string[]> {
     if (choices.length === 0) return [];

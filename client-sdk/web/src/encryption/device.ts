@@ -88,7 +88,7 @@ export class Device {
     return this.#context.host.session()?.welcome.user ?? userIdBytes(this.notes.user ?? "");
   }
 
-  /** A text that changes when the user's devices change, so that each conversation needs a rekey. */
+  /** An opaque version of the user's list of devices. When it changes, each conversation needs a new key. */
   get generation(): string {
     return `${this.#status?.generation}`;
   }
@@ -143,7 +143,7 @@ export class Device {
     return this.#loading;
   }
 
-  /** The keys, for a call that does not change them. Rejects with `no_keys` if this device has none. */
+  /** Returns this device's keys, for a call that does not change them. Rejects with `no_keys` if it has none. */
   async own(): Promise<Uint8Array> {
     await this.load();
     if (this.state === "loading") await this.refreshOnce();

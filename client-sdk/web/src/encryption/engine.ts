@@ -151,7 +151,7 @@ export class Engine {
     throw refusalError(Code.Forbidden, why);
   }
 
-  /** Deletes the keys if they are kept outside the store, in the option `keys`. */
+  /** Deletes this device's keys if the option `keys` stores them. Does nothing if they are in the client's store. */
   async eraseKeys(): Promise<void> {
     if (this.#context.host.options.keys !== undefined) await this.#context.vault.erase();
   }

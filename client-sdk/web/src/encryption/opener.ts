@@ -158,7 +158,7 @@ export class Opener {
     });
   }
 
-  /** Whether this device has already decrypted a different message with this entry's seq. */
+  /** Whether a node has swapped this entry: this device has already decrypted another message with its seq. */
   isExchanged(group: string, entry: SealedEntry): boolean {
     const { seq, clientMsgId } = headerOf(entry);
     return (

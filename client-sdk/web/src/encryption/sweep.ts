@@ -22,7 +22,7 @@ const ACCESS_ENDED_CODES: readonly number[] = [Code.NotFound, Code.Banned, Code.
  */
 const MARKS = "group.checked";
 
-/** The delay before the check that follows a bump. Whoever has added the user needs a moment to let them in. */
+/** The delay between a notice that a group has changed and its check. Whoever added the user must first let them in. */
 const NEW_LIST_MS = 1_000;
 
 export class Sweep {
@@ -49,8 +49,8 @@ export class Sweep {
   }
 
   /**
-   * Schedules a check after a bump of the user's self group, or of a conversation that was never checked. Either may
-   * mean that the user was let in.
+   * Schedules a check after a bump (a notice of a change) for the user's private group, or for a conversation that was
+   * never checked. Either may mean that the user was let in.
    */
   bumped(group: string): void {
     if (isSelfGroup(group) || (isEncrypted(group) && !this.#marks[group]?.split(" ")[1]))

@@ -126,8 +126,8 @@ export class Trees {
   }
 
   /**
-   * After a bump, finds out who is waiting to be let into a group that is not open. A bump for a mere message causes no
-   * request.
+   * Handles a bump (a notice that a group which is not open has changed): finds out who is waiting to be let in. A bump
+   * for a mere message causes no request.
    */
   bumped(group: string, { seq, count }: Head): void {
     if (isDirect(group) || this.#events.get(group) === seq - count) return;

@@ -120,7 +120,7 @@ export class Reader implements NewsListener {
     return this.#turns.length > 0;
   }
 
-  /** The next fetched page. Throws if the stream cannot continue. */
+  /** Takes the next fetched page, or returns undefined if none is ready. Throws if the stream cannot continue. */
   take(): Turn | undefined {
     if (this.#failure !== undefined) throw this.#failure.error;
     const turn = this.#turns.shift();

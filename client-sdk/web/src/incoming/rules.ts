@@ -23,7 +23,7 @@ export function advance(from: Position, to: { seq: number | bigint; chain?: Uint
 /** Returns a group's origin: the seq up to which the stream skips its entries. */
 export const originOf = (start: IncomingStart, joined: number): number => (start === "history" ? 0 : joined);
 
-/** Returns the position at which a group continues. One before the origin is from an earlier membership. */
+/** Returns the position at which to resume a group. A position before `origin` is from an earlier membership. */
 export function resumeAt(origin: number, saved: Position = BEGINNING): Position {
   return saved.seq < origin ? advance(saved, { seq: origin }) : saved;
 }

@@ -38,8 +38,8 @@ export interface StreamStart {
   readonly first: Persist;
   readonly last: Persist;
   /**
-   * The client message id of an answer's message that has this many earlier ones. It is the same in each run of a bot.
-   * The other optional fields are also only for answers.
+   * Returns the client message id for one message of a streamed answer, given the number of messages before it. The id
+   * is the same in each run of a bot. The other optional fields are also only for answers.
    */
   readonly clientMsgId?: (earlier: number) => Uint8Array;
   readonly replyTo?: number;
@@ -106,7 +106,7 @@ async function readEarlier(session: Session, group: Uint8Array, seq: number) {
   return { text: shown?.text && shown.text !== first.text ? shown.text : text };
 }
 
-/** Sends the placeholder, or finds the one of an earlier run. */
+/** Begins a streamed message and returns its writer. Sends the placeholder, unless an earlier run has sent it. */
 export async function beginStream(group: Uint8Array, given: StreamPost, start: StreamStart): Promise<StreamWriter> {
   refuseEncrypted(group);
   const post = typeof given === "string" ? { text: given } : given;

@@ -68,7 +68,7 @@ export async function keepFiles(store: Store, id: string, files: Promise<(Blob |
   return isKept === true;
 }
 
-/** Returns the first `count` positions that `keepFiles` has written. */
+/** Reads the first `count` files that `keepFiles` has stored for this message. A missing file is undefined. */
 export async function readFiles(store: Store, id: string, count: number): Promise<(Blob | undefined)[]> {
   const files = await store.withFiles(async (cipher) => {
     const read = (table: IDBObjectStore): Promise<(object | undefined)[]> =>

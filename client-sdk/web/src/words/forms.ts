@@ -14,7 +14,7 @@ const ENDING_MAX = 2;
 /** The last letters of a stem that a form may replace, as in `luz` and `luces`. */
 const CHANGING = "aeilmoyzкцйهה";
 
-/** What a rule replaces, and with what. */
+/** Rewrite rules, each as the text to replace and its replacement. */
 type Rules = readonly (readonly [string, string])[];
 
 interface Language {
@@ -22,7 +22,7 @@ interface Language {
   /** The Snowball stemmer that gets the word after the rules. */
   readonly stemmer?: (word: string) => string;
   readonly prefixes: Rules;
-  /** The prefixes that are removed from a query, if they are fewer. */
+  /** Replaces `prefixes` for the words of a query, in a language that removes fewer prefixes from those. */
   readonly typedPrefixes?: Rules;
   readonly endings: Rules;
   /** The forms that change inside. `a` to `d` stand for the letters of the root, and each rule works in both directions. */

@@ -39,12 +39,12 @@ export const someWord =
     return found && [source.slice(found.start, found.end)];
   };
 
-/** A place in `Text.words`. */
+/** The surroundings of a match in `Text.words`. */
 interface Place {
-  /** The pieces that it touches, and the one after them. */
+  /** The pieces that the match overlaps. `next` is the piece after them. */
   readonly pieces: readonly Piece[];
   readonly next: Piece | undefined;
-  /** What the first piece has before the place, and the last one after it. */
+  /** The part of the first piece before the match. `after` is the part of the last piece after the match. */
   readonly before: string;
   readonly after: string;
 }
@@ -89,7 +89,7 @@ const isLinked = ({ pieces }: Place): boolean => !pieces.slice(1).some(({ gap })
 /** The pattern for a text whose `Text.words` contains `wanted`. A space at an end demands a word boundary there. */
 export const words = (wanted: string): Pattern => placed(wanted, () => true);
 
-/** Like `words`, but without spaces between them, as in an address. */
+/** Like `words`, but the original text must have no spaces between the wanted words, as in an address. */
 export const linked = (wanted: string): Pattern => placed(wanted, isLinked);
 
 let segmenter: Intl.Segmenter | undefined;
@@ -103,7 +103,7 @@ function isWholeWords(part: string, { before, after }: Place): boolean {
   return [head.length, head.length + part.length].every((at) => (segments.containing(at)?.index ?? at) === at);
 }
 
-/** Like `linked`, but they are not part of a longer address, and cut through no Chinese or Japanese word. */
+/** Like `linked`, but the match must not be part of a longer address, or split a Chinese or Japanese word. */
 export const alone = (wanted: string): Pattern =>
   placed(wanted, (place) =>
     needsDictionary(wanted)
@@ -111,7 +111,7 @@ export const alone = (wanted: string): Pattern =>
       : isLinked(place) && ![place.pieces[0], place.next].some((piece) => isConnector(piece?.gap ?? "")),
   );
 
-/** These pieces as `Text.words` has them. A run at an end may continue there. */
+/** Joins pieces in the form of `Text.words`. An end in a script without spaces demands no word boundary. */
 export function sequence(pieces: readonly Piece[]): string {
   const space = (piece: Piece | undefined): string => (isRun(piece?.word ?? "") ? "" : " ");
   return space(pieces[0]) + pieces.map(({ word }) => word).join(" ") + space(pieces.at(-1));

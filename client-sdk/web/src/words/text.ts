@@ -8,7 +8,7 @@ const KATAKANA = "ァ-ヺー";
 const OTHER_UNSPACED = `\\u0e00-\\u0eff\\u1000-\\u109f\\u1780-\\u17ff々-〇ぁ-ゖ가-힣${HAN}`;
 const EMOJI = "\\u2300-\\u23ff\\u2600-\\u27bf\\u2b00-\\u2bff\\u{1f000}-\\u{1f3fa}\\u{1f400}-\\u{1faff}";
 const LETTER = `(?![${OTHER_UNSPACED}${KATAKANA}${EMOJI}।॥])[\\p{Alphabetic}\\p{N}\\u0900-\\u0dff]`;
-/** An IP address or a version is one word, and C++ and C# are different words. */
+/** The regular expression for a word. An IP address or a version is one word, and C++ and C# are different words. */
 const WORD = `[a-z]#|(?:[a-z0-9]|${LETTER}|(?<=\\d)\\.(?=\\d))+(?:(?<=[a-z])\\+\\+)?`;
 const RUN = `[${KATAKANA}]+|[${OTHER_UNSPACED}][${OTHER_UNSPACED}ー]*`;
 const PIECE = new RegExp(`${WORD}|${RUN}|[\\u{1f1e6}-\\u{1f1ff}]{1,2}|[${EMOJI}]`, "gu");

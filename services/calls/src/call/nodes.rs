@@ -33,8 +33,8 @@ impl Call {
         }
     }
 
-    /// Ends all seats. If they are moving to other nodes, those nodes are not told and keep the
-    /// seats, so that the call does not end during the move.
+    /// Ends all seats. If `why` is `Moved`, the other nodes are not told and keep their mirrors of
+    /// the seats, so that the call does not end while the devices move to those nodes.
     pub fn end(&mut self, why: SeatEnd, now: Instant) {
         let are_moving = why == SeatEnd::Moved && self.seats() > 0;
         self.free(|_| true, Some(why), now);

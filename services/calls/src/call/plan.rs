@@ -1,4 +1,5 @@
-//! Decides who sends, and what each seat gets.
+//! Decides who sends, and what each seat gets. A *seat* is one device in the call, and a *picture*
+//! is a video stream.
 
 use std::time::{Duration, Instant};
 

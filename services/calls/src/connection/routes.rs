@@ -1,5 +1,6 @@
 //! The addresses to which a connection may send. Anybody can forge the source of a datagram, and
-//! ICE-lite believes it, so each address first has to answer a check of ours.
+//! ICE-lite believes it, so each address first has to answer a check of ours. A *route* is a pair
+//! of the client's address and ours. It is *proven* once it has answered.
 
 use std::net::SocketAddr;
 use std::sync::Arc;
@@ -34,7 +35,7 @@ impl Route {
     }
 }
 
-/// A check of ours that waits for its answer.
+/// An ICE check that this node has sent to prove a route, and that is still unanswered.
 #[derive(Debug)]
 struct Challenge {
     transaction: Transaction,

@@ -164,7 +164,7 @@ impl Estimator {
         Some(seq as u16)
     }
 
-    /// Notices missing reports, and starts a probe if the estimate is below `desired`.
+    /// Reacts to overdue arrival reports, and starts a probe if the estimate is below `desired`.
     pub fn aim_at(&mut self, desired: u64, voice_rate: u64, now: Instant) {
         if (self.unreported.front()).is_some_and(|(sent, _)| sent + LATE_REPORT < self.micros(now))
         {

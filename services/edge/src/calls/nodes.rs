@@ -1,5 +1,5 @@
 //! Group calls that span several nodes: chooses the node at which a device joins, and carries the
-//! traffic between the nodes.
+//! traffic between the nodes. A *seat* is one device's place in a call.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::iter::once;

@@ -1,4 +1,5 @@
-//! Whether the holder of a seat may have it, and may send from it.
+//! Whether the holder of a seat may have it, and may send from it. A *seat* is one device's place
+//! in a call, and its *holder* is that device's user.
 
 use std::time::Duration;
 

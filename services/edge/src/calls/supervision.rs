@@ -1,6 +1,7 @@
 //! Supervises a call, in one task at each node that has it. The task ends the seats of those who
 //! have lost their right. At the node that the group's row names as the forwarder, it also ends the
-//! call when it is over.
+//! call when it is over. A *seat* is one device's place in a call. The *home* is the region that
+//! orders the group's log.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -214,7 +215,7 @@ impl Calls {
         }
     }
 
-    /// Returns when the second person of a direct call does not come.
+    /// Returns when the second person of a direct call has failed to join in time.
     async fn until_unanswered(&self, call: CallId) {
         let cluster_port = &self.core.cluster_port;
         let since_ms = cluster_port.wall_ms();

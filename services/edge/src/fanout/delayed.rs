@@ -107,8 +107,8 @@ impl Delayed {
         pushed
     }
 
-    /// Runs once a second, and takes the rows that are due in a group with this many active
-    /// sessions.
+    /// Takes the delayed rows that are due, in a group with this many active sessions. The caller
+    /// runs it once a second.
     pub(super) fn take_due(&mut self, sessions: usize, now: Instant) -> Vec<Row> {
         let is_group = |one: &Row| matches!(one.value, Some(row::Value::Group(_)));
         if self.rows.values().all(is_group) && !self.pace.allows(sessions, now) {

@@ -1,4 +1,6 @@
-//! The sessions of one group, and the distribution of new entries and rows among them.
+//! The sessions of one group, and the distribution of new entries and rows among them. A session is
+//! *active* if its client has the group open, and otherwise *passive*. The *head* summarizes the
+//! group's state, with its newest entry. *Rows* are its data outside the log.
 
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;

@@ -125,7 +125,7 @@ struct Skipped {
 }
 
 impl Skipped {
-    /// Stands for entries that may have been missed, whose seqs are unknown.
+    /// Creates a value which says that entries with unknown seqs may have been missed.
     fn with_a_hole() -> Self {
         Self {
             first: 1,
@@ -341,8 +341,8 @@ impl Subscriber {
         }
     }
 
-    /// Ends the access of the session because of the `first` of these revocations. Returns
-    /// whether to remove the session: a joining session gets the error when it goes live.
+    /// Ends the session's access because of `first`, the earliest of `revocations` that applies to
+    /// it. Returns whether to remove the session: a joining one gets the error when it goes live.
     pub(super) fn revoke(
         &mut self,
         group: GroupId,

@@ -1,5 +1,6 @@
 //! Tells clients about new entries in their passive groups, those that they do not have open. Such
-//! a notice is a *bump*. It is sent once a second, and at once when an entry mentions the user.
+//! a notice is a *bump*. It is sent once a second, and at once when an entry mentions the user. The
+//! *running count* of an entry is the number of messages in its group up to that entry.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;

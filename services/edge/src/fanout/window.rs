@@ -111,7 +111,8 @@ fn is_hidden_cursor(value: &row::Value) -> bool {
     matches!(value, row::Value::Cursor(cursor) if cursor.hidden > 0)
 }
 
-/// Whether this is a member who joined without an entry, or has only sent a message since `from`.
+/// Whether this is the row of a member who joined without an entry, or whose only change since the
+/// seq `from` is that they sent a message.
 fn is_quiet_member(value: &row::Value, from: u64) -> bool {
     let row::Value::Member(member) = value else {
         return false;
@@ -130,7 +131,7 @@ pub(super) struct Window {
     ended: Option<Instant>,
     /// Whether a timer is already set for a deadline of this group.
     has_timer: bool,
-    /// Whether even a quiet group waits for the deadline.
+    /// Whether the window stays open until its deadline even in a quiet group.
     is_held: bool,
 }
 

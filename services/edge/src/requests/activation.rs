@@ -1,5 +1,6 @@
-//! Activates and deactivates groups. [`crate::fanout`] explains why a client receives every
-//! entry exactly once.
+//! Activates and deactivates groups. [`crate::fanout`] explains why a client receives every entry
+//! exactly once. An *active* group is open in the client. An entry is *tentative* if another region
+//! has accepted it while the group's home region was unreachable.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -43,7 +44,7 @@ const TENTATIVE_BYTES: usize = limits::SESSION_QUEUE_BYTES / 4;
 /// The result of [`prepare`] for one group, from which [`go_live`] completes the activation.
 pub(crate) struct Prepared {
     reply: Activated,
-    /// Present unless the activation has failed.
+    /// The group and its state. `None` if the activation has failed.
     joined: Option<(GroupId, GroupInfo)>,
 }
 

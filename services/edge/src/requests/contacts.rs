@@ -110,7 +110,7 @@ pub(super) fn text_line(field: &str, line: &str) -> Result<String, Fault> {
     }
 }
 
-/// Checks the limits of a user who sends or accepts a friend request.
+/// Checks the limits of the session's user, who sends or accepts a friend request.
 async fn may_ask(session: &Session, user: UserId) -> Result<(), Fault> {
     let cluster_port = session.port();
     let own = session.user.self_group();

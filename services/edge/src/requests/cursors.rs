@@ -1,4 +1,5 @@
-//! Read cursors and delivery receipts of members.
+//! Read cursors and delivery receipts of members. The *running count* of an entry is the number of
+//! messages in its group up to that entry.
 
 use std::time::Duration;
 

@@ -62,8 +62,8 @@ async fn admit(session: &Session, group: GroupId) -> Result<(), Fault> {
     session.visible_from(group).await.map(drop)
 }
 
-/// Answers a packet that is not admitted now. An earlier attempt may have been paid, and only the
-/// home knows that. The home also refuses an attempt that is still in transit.
+/// Answers with `refusal`, unless an earlier attempt of this packet was committed and paid, which
+/// only the home knows. The home also refuses an attempt that is still in transit.
 async fn refuse_unless_sent(
     session: &Session,
     group: GroupId,

@@ -72,9 +72,9 @@ pub(super) async fn own_details(session: &Session) -> Result<Person, Fault> {
     Ok(me)
 }
 
-/// Whether the stored name stays although the session's token has another one: it was chosen, or the
-/// token is from before the last change and has a former name. Otherwise two devices would undo each
-/// other's name in all groups whenever they connect.
+/// Whether to keep the stored name although the session's token has another one. True if the user
+/// chose the name, or if the token predates the last rename and has a former name. Otherwise two
+/// devices would undo each other's name in all groups whenever they connect.
 fn wins_over_token(session: &Session, held: &PersonValue) -> bool {
     let is_token_older = match session.token_issued_ms {
         Some(issued_ms) => issued_ms / 1_000 <= held.renamed_ms / 1_000,

@@ -1,4 +1,5 @@
-//! Whether a session reads a group as a member, or watches it.
+//! Whether a session reads a group as a member, or watches it. A *watcher* reads a group without
+//! being a member. A *visitor* is a watcher without a user.
 
 use std::sync::Arc;
 
@@ -139,7 +140,7 @@ impl Session {
     }
 
     /// Lets this watcher download the files of the messages from the seq `from` on, until the
-    /// activation ends. Where no message is hidden, downloads need no arrival.
+    /// activation ends. Does nothing if no message is hidden, because all files are then allowed.
     pub(crate) fn note_arrival(&self, group: GroupId, from: u64) {
         if let Some(media) = &self.core.options.media
             && from > 1

@@ -51,7 +51,7 @@ impl Reader {
 #[derive(Default)]
 pub(super) struct ReadMarks {
     readers: BTreeMap<(UserId, GroupId), Reader>,
-    /// Sessions whose user has gone away, each with the time at which presence is told so.
+    /// The sessions whose user is now away, each with the time at which to report that to presence.
     turning_away: BTreeMap<SessionId, Instant>,
 }
 

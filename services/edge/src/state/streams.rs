@@ -32,8 +32,8 @@ pub(crate) struct Stream {
     pub(crate) passed: usize,
     /// Number of bytes of `text` that have been sent to viewers.
     pub(crate) published: usize,
-    /// The `revision` for each [`StreamPiece`] of this text: a timestamp. A piece renews it if no
-    /// text has passed the word lists yet, or if it replaces text that has.
+    /// The `revision` for each [`StreamPiece`] of this text: a timestamp. It is renewed when a
+    /// piece arrives before any text has passed the word lists, or replaces text that has passed.
     pub(crate) revision: u64,
     /// Whether the moderation webhook must see a text first. If so, viewers get only saved texts,
     /// and no pieces.

@@ -63,7 +63,7 @@ struct Step {
     stored: StreamedMessage,
     state: Streaming,
     subject: String,
-    /// `None`: the message keeps its stored text.
+    /// The text to save. `None` keeps the message's stored text.
     text: Option<String>,
 }
 

@@ -7,7 +7,7 @@ use super::{read_array, read_up_to};
 const EXTENSION: u8 = 0x21;
 const PICTURE: u8 = 0x2c;
 const END: u8 = 0x3b;
-/// The extension with the delay and the transparent colour of a picture.
+/// The label of the extension with the delay and the transparent colour of a picture.
 const CONTROL: u8 = 0xf9;
 const APPLICATION: u8 = 0xff;
 /// The application extensions that are kept: they hold the loop count or the colour profile.

@@ -45,7 +45,7 @@ pub(crate) struct Picture {
     pub(crate) height: u32,
     /// A blurred placeholder (ThumbHash). Empty if the node does not decode the picture.
     pub(crate) thumbhash: Vec<u8>,
-    /// `None`: the picture itself is small, or the node does not decode it.
+    /// The preview. `None` if the picture itself is small, or the node does not decode it.
     pub(crate) preview: Option<Preview>,
 }
 
