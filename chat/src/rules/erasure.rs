@@ -121,7 +121,7 @@ pub(crate) fn recall_all(group: &mut Group, recall: RecallAll) -> Answer {
 }
 
 /// Returns the entries to recall, each as `(seq, is_message, is_kept)`. An edit yields the seq of
-/// its message. `is_kept` means that the entry dates from before `recall.keeps_before_ms`.
+/// its message. `is_kept` is true for a message or edit from before `recall.keeps_before_ms`.
 fn targets(group: &Group, recall: &RecallAll) -> Result<BTreeSet<(u64, bool, bool)>, ApplyError> {
     let mut targets = BTreeSet::new();
     for seq in &recall.seqs {

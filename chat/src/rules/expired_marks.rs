@@ -2,8 +2,8 @@
 //! deletes it, and a hold stops all cuts. So the group's row has a mark that says how far the log
 //! was hidden when the retention period changed.
 //!
-//! A cut deletes expired entries from the start of a log. A hold is a legal hold. A sweep recalls
-//! one user's messages in all their groups, or erases that user.
+//! A cut deletes expired entries from the start of a log. A hold is an operator's order to preserve
+//! content. A sweep recalls one user's messages in all their groups, or erases that user.
 
 use folkmoot_wire::expiry::{self, Period};
 use folkmoot_wire::proto::{ExpiredMark, GroupValue, RetentionLimits};

@@ -551,8 +551,8 @@ impl Conversations {
 
 /// Indexes the summaries of a response by group, and fills their gaps from `before`. If the edge
 /// could not read a group's last message because its home region is unreachable, the last message
-/// in `before` is kept. If the head (the log's newest position) is missing too, so are the group's
-/// details and the user's settings, which then also come from `before`.
+/// in `before` is kept. If the head (the log's newest position) is missing too, the group's details
+/// and the user's settings also come from `before`.
 pub(crate) fn with_last_messages(groups: Vec<GroupSummary>, before: &Summaries) -> Summaries {
     let complete = |mut summary: GroupSummary| {
         let group = GroupId::from_slice(&summary.group).ok()?;

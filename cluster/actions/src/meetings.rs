@@ -95,8 +95,9 @@ fn is_near(one: &Place, other: &Place) -> bool {
 }
 
 impl Meeting {
-    /// Removes the people who have not entered the group and have not asked for `MEETING_PRESENCE`.
-    /// Returns whether the meeting continues: it has people, and its group has not closed.
+    /// Removes the people who have not entered the group and whose last request is older than
+    /// `MEETING_PRESENCE`. Returns whether the meeting continues: it has people, and its group has
+    /// not closed.
     fn continues(&mut self, now: Duration) -> bool {
         let since = now.saturating_sub(limits::MEETING_PRESENCE);
         self.people

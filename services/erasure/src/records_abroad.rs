@@ -30,9 +30,9 @@ use crate::host::Host;
 /// What a case is about: a group, and the seq of a message or 0.
 type Subject = (GroupId, u64);
 
-/// Moves all that records abroad have about groups and people of these regions to their homes, and
-/// deletes this node's files of it. Fails while anything is left. Sets `has_erased` when it erases
-/// evidence.
+/// Moves the data about these regions' groups and people from records abroad to their homes, and
+/// deletes this node's files of that data. Fails while anything is left. Sets `has_erased` when it
+/// erases evidence.
 pub(crate) async fn move_home(
     node: &Host,
     regions: &[RegionId],

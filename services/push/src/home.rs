@@ -3,9 +3,9 @@
 use folkmoot_ports::ClusterPort;
 use folkmoot_wire::{RegionId, ShardId, Slot, UserId};
 
-/// A shard with the slots (ranges of user ids) that it had. A later split moves some of their users
-/// to another shard, so queued notifications are for the users of these slots, wherever they are by
-/// then.
+/// A shard with the slots that it had (each user's id contains a slot number). A later split moves
+/// some of their users to another shard, so queued notifications are for the users of these slots,
+/// wherever they are by then.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Home {
     pub shard: ShardId,

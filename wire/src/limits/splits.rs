@@ -20,5 +20,5 @@ pub const SIZE_CHECK_EVERY: Duration = Duration::from_secs(300);
 /// A shard is large if each half of its slots fills this part of the leader's disk.
 pub const HALF_DISK_PERCENT: u64 = 10;
 /// Minimum size of each half of a shard, in bytes, for the shard to count as large. It matters on
-/// small disks, where [`HALF_DISK_PERCENT`] is less.
+/// small disks, where [`HALF_DISK_PERCENT`] of the disk is less than this.
 pub const HALF_BYTES_MIN: u64 = 500_000_000;

@@ -1,5 +1,5 @@
-//! The operator's limits for the age of messages, and the holds that stop deletions. A *hold* is a
-//! legal hold on groups or people.
+//! The operator's limits for the age of messages, and the holds that stop deletions. A *hold* is an
+//! order to preserve the content of some groups or people for legal reasons.
 
 use folkmoot_wire::limits::retention::{
     HELD_LEFT_GROUPS, HELD_USERS, HOLD_GROUPS, HOLD_NAME_MAX, HOLD_USERS, HOLDS,
