@@ -10,7 +10,10 @@ import { type Anchor, ASKED, type Waiting } from "./outbox_records.ts";
 import { sendOf } from "./posts.ts";
 import type { RequestShape, Session } from "./session.ts";
 
-/** Makes one attempt to send a record. `follows` is the client message id of the message sent just before it. */
+/**
+ * Makes one attempt to send a record. If several messages are sent together, `follows` is the client message id of the
+ * one before it.
+ */
 export async function transmit(session: Session, record: Waiting, follows?: Uint8Array): Promise<Answer> {
   const { clientMsgId } = record;
   const group = groupIdBytes(record.group);

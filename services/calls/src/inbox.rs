@@ -13,7 +13,7 @@ use crate::seat::SeatConnection;
 
 /// Maximum number of packets that wait for one thread. Further ones are dropped.
 const PACKETS: usize = 8_192;
-/// Number of queued commands from which traffic from other nodes is dropped.
+/// While at least this many commands are queued, traffic from other nodes is dropped.
 const COMMANDS: usize = 2_048;
 /// An RTCP packet does not wake a thread that will wake within this time anyway. Each viewer
 /// reports up to 20 times a second, and waking costs more than the report.

@@ -172,8 +172,8 @@ impl fmt::Debug for Media {
     }
 }
 
-/// Tells the store's fence, which blocks writes by an outdated copy of the cluster, whether this
-/// cluster is live or was restored from a backup.
+/// Returns whether this cluster is live, or still paused after a restore from a backup. The store's
+/// fence, which blocks writes by an outdated copy of the cluster, needs to know that.
 fn cluster_state(state: &MetaState, now_ms: u64) -> ClusterState {
     match is_paused(state) {
         true => ClusterState::Restored {

@@ -1,6 +1,6 @@
 //! Finds the record and the bytes of a file: on this node or in the bucket, or else on another
-//! node. A *record* is a file's metadata. A node is *abroad* if it is outside the group's
-//! jurisdiction.
+//! node. A *record* is a file's metadata. A node is *abroad* if it is outside the jurisdiction of
+//! the file's group.
 
 use std::sync::Arc;
 

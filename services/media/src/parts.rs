@@ -1,5 +1,6 @@
 //! Keeps parts of files from other nodes or from S3 on the disk of this node, up to a limit. A disk
-//! is *abroad* for a group outside its jurisdiction. It then gets no *permit* to write.
+//! is *abroad* for a group if its node is outside the jurisdiction of the group's home region. The
+//! node then gets no *permit* to write that group's files.
 
 use std::collections::BTreeSet;
 use std::io;

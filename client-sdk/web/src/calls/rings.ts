@@ -1,4 +1,4 @@
-/** Finds the incoming calls for which this device rings, and stops ringing when a call is answered or over. */
+/** Finds the incoming calls for which this device rings, and ends each ring once it is answered, ignored or over. */
 import type { Folkmoot } from "../client.ts";
 import { Emitter } from "../emitter.ts";
 import { asError } from "../errors.ts";

@@ -305,8 +305,8 @@ export class TreeUpdate {
   }
 
   /**
-   * Requests the removal of the user's leaf nodes from the MLS tree, because the user has lost their keys. While these
-   * nodes stay, nobody sees that the user is waiting to be let in.
+   * Requests the removal of the user's leaf nodes from the MLS tree, because the user has lost the keys for them. While
+   * these nodes stay, nobody sees that the user is waiting to be let in.
    */
   async #giveUpLeaves(): Promise<void> {
     await ask(this.#context, { case: "giveUpLeaves", value: { group: this.#id, number: this.#home.number } }, "ok");

@@ -127,7 +127,7 @@ impl UserQuota {
         self.sends.lock().take(cost, now)
     }
 
-    /// Charges bytes that the cluster stores permanently, or returns how long to wait.
+    /// Charges bytes that the cluster stores on disk, or returns how long to wait.
     pub(crate) fn may_store(&self, bytes: usize, now: Instant) -> Result<(), Duration> {
         let bytes = u32::try_from(bytes).unwrap_or(u32::MAX);
         self.daily_bytes.lock().take(bytes, now)

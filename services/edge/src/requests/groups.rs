@@ -1,7 +1,7 @@
 //! The user's list of groups, with unread counts, and the changes since the client's last session.
 //! The shard leaders keep the list in the user's self group. The *self group* is a user's private
-//! group for their own data. A group is *passive* in a session whose client does not have it open,
-//! and so gets only its unread counts.
+//! group for their own data. A group is *passive* in a session whose client does not have it open.
+//! The client then gets only notices of its changes, with unread counts.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;

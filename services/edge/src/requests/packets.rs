@@ -63,7 +63,8 @@ async fn admit(session: &Session, group: GroupId) -> Result<(), Fault> {
 }
 
 /// Answers with `refusal`, unless an earlier attempt of this packet was committed and paid, which
-/// only the home knows. The home also refuses an attempt that is still in transit.
+/// only the home knows. The home also refuses an attempt that is still in transit. The home
+/// is not asked if `refusal` is temporary, or the session is a visitor's.
 async fn refuse_unless_sent(
     session: &Session,
     group: GroupId,

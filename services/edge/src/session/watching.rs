@@ -1,5 +1,5 @@
 //! Whether a session reads a group as a member, or watches it. A *watcher* reads a group without
-//! being a member. A *visitor* is a watcher without a user.
+//! being a member. A *visitor* is an anonymous watcher.
 
 use std::sync::Arc;
 
