@@ -130,7 +130,7 @@ pub(super) struct CreateFlags {
     #[arg(long, value_name = None, default_value = "")]
     region: String,
     /// The owner: an id, a sign-in name, mail:ADDRESS or sub:SUB. In a cluster without accounts, a
-    /// plain name means the `sub` of a token [default: an operator]
+    /// plain name means the `sub` of a token [default: the built-in user `operator`]
     #[arg(long, value_name = None, default_value = "")]
     owner: String,
     /// The owner's nick in the group [default: their name]

@@ -60,8 +60,8 @@ pub(super) enum Action {
         node; all their voters are in the region, so that commits do not wait for other regions. \
         `region`: the shards survive the loss of a region; their voters are in three regions, and \
         each commit waits for the nearest other region. `topology` acts as `node` if the region \
-        has three nodes, and otherwise as `region` if the cluster has three regions. With two \
-        regions and three nodes in total, `topology` spreads three voters over both regions. A \
+        has three nodes, and otherwise as `region` if the cluster has three regions. Failing \
+        both, it spreads three voters over two regions once the cluster has three nodes. A \
         change moves the voters of one shard after the other; `region ls` shows what the shards \
         survive now."
     )]

@@ -94,7 +94,8 @@ pub(crate) struct BotList {
 #[derive(Debug, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct NewWebhook {
-    /// The webhook's name, which members see as the sender of its messages. At most 64 characters.
+    /// The webhook's name, at most 64 characters. Members see it as the sender of the webhook's
+    /// messages, after the message's `username` if there is one.
     #[schema(min_length = 1, max_length = 64)]
     name: String,
 }

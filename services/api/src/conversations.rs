@@ -156,7 +156,8 @@ pub(crate) struct ConversationsQuery {
     /// A JSON object, such as `{"state":"open"}`. Selects conversations whose `data` contains all
     /// these fields with the same values. The value `null` also matches a missing field.
     data: Option<String>,
-    /// Selects the conversations that `user` shares with this other user.
+    /// Selects the conversations that `user` shares with this other user: an id, or `sub:` followed
+    /// by a `sub`.
     member: Option<String>,
     /// The value of `next` in the previous answer to the same request.
     page: Option<String>,
@@ -177,7 +178,8 @@ pub(crate) struct UnreadTotalQuery {
     pinned: Option<bool>,
     /// A JSON object that filters by `data`, as in the list of conversations.
     data: Option<String>,
-    /// Selects the conversations that `user` shares with this other user.
+    /// Selects the conversations that `user` shares with this other user: an id, or `sub:` followed
+    /// by a `sub`.
     member: Option<String>,
 }
 

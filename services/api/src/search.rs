@@ -67,8 +67,8 @@ pub(crate) struct HitList {
     /// The home regions for which no node with a complete search index answered. Hits from their
     /// groups may be missing.
     incomplete_regions: Vec<String>,
-    /// The searched groups have old messages in the archive (S3 storage), which searches do not
-    /// cover.
+    /// At least one of the searched groups has old messages in the archive (S3 storage), which
+    /// searches do not cover.
     archived: bool,
 }
 

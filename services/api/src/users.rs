@@ -109,8 +109,8 @@ pub(crate) struct NewUser {
     /// The user's id in your application and in their tokens, 1 to 512 bytes long.
     #[schema(min_length = 1)]
     sub: String,
-    /// The home region of a new user, by default this node's region. If the user already has a
-    /// different home region, the request fails with `already_exists`.
+    /// The home region of a new user, by default this node's region. Users never move, so the
+    /// request fails with `already_exists` if the user already has a different home region.
     region: Option<String>,
     /// The name that others see. At most 64 characters. An empty name changes nothing.
     #[schema(max_length = 64)]

@@ -52,8 +52,8 @@ pub struct NewHook {
         help = "Seconds for which a message is unread before the event `unread` is sent [default: 600]"
     )]
     pub unread_after_seconds: Option<u32>,
-    /// The member limit of a small group: at most 2,000, by default 100. Only small groups send the
-    /// events `read`, `reaction` and `unread`, and include `recipients` in their events.
+    /// A group counts as small up to this many members: at most 2,000, by default 100. Only small
+    /// groups send the events `read`, `reaction` and `unread`, and list a message's `recipients`.
     #[arg(long, value_name = "MEMBERS")]
     #[arg(
         help = "Only for groups of up to this many members, the hook gets each message's recipients and the events `read`, `reaction` and `unread` [default: 100]"
@@ -115,8 +115,8 @@ pub struct HookStatus {
     /// does not subscribe to that event.
     #[schema(required)]
     pub unread_after_seconds: Option<u32>,
-    /// The member limit of a small group. Only small groups send the events `read`, `reaction` and
-    /// `unread`, and include `recipients` in their events.
+    /// A group counts as small up to this many members. Only small groups send the events `read`,
+    /// `reaction` and `unread`, and list a message's `recipients`.
     #[serde(default)]
     pub small_group: u32,
     /// The hook's creator: the id of a person, or `key:NAME`.

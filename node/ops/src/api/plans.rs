@@ -7,7 +7,7 @@ use utoipa::ToSchema;
 use super::common::Unreached;
 use super::nodes::{Goal, Survives};
 
-/// The change to simulate in a dry run. Each table describes one `action`.
+/// The change to simulate in a dry run. The other fields depend on `action`.
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 #[serde(tag = "action", rename_all = "lowercase")]
 pub enum PlannedChange {
