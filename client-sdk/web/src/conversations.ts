@@ -231,7 +231,10 @@ export class Conversations extends Emitter<ConversationsEvents> {
     return known && Math.max(known.count - known.shown.unread, readCount(known, this.#read.get(group)));
   }
 
-  /** Only the home knows where the mentions are that a row does not list. Asks it when it has stored the read position. */
+  /**
+   * Reloads a group's row after a delay in which the home region can store the read position. Only the home region can
+   * count the unread mentions that the row does not list.
+   */
   #recount(group: string): void {
     clearTimeout(this.#recounts.get(group));
     const timer = backgroundTimeout(() => {
