@@ -448,7 +448,7 @@ export abstract class Store {
     }, []);
   }
 
-  /** Moves into the outbox what older clients have left. The messages of one that is still open are its own. */
+  /** Moves unsent changes that older SDKs have stored into the outbox. An older client that is still open keeps its messages. */
   async #takeOverOld(): Promise<void> {
     const records = await this.#database.read(async (db) => {
       if ((await db.messages()).some(({ tab }) => tab !== ALL_TABS)) await db.adopt(ALL_TABS);
