@@ -54,6 +54,8 @@ function run(name, count, flags) {
   return failures;
 }
 
+// nextest's own retries would run at once, under the same load. The second run here waits until all
+// other tests have ended, so that it shows whether the load was the cause.
 const failures = run("first", countTests(), []);
 const filter = failures.map((failure) => failure.filter).join(" | ");
 const passed = await secondRun(failures, () => run("second", failures.length, ["--test-threads=1", "-E", filter]));

@@ -136,7 +136,7 @@ impl Media {
         // The `SentFile` rows may be missing: an earlier release may have stored the file under
         // rules that did not write them, or moved its group to a shard with such rules.
         let has_moved = generation_of(&head) != record.generation;
-        if record.apply_version < version::APPLY_16 || has_moved {
+        if record.apply_version < version::APPLY_17 || has_moved {
             let checked = self.check_without_rows(group, file, record, head.seq);
             return checked.await.map(|()| Some(Arc::clone(record)));
         }

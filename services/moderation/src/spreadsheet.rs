@@ -193,6 +193,8 @@ fn usual_separator(text: &str) -> char {
     separator.unwrap_or('\t')
 }
 
+/// Splits the text into rows and cells. The crate `csv` would accept a quote that is never closed,
+/// and so turn all later words into one cell without an error.
 fn split(text: &str, separator: char) -> Result<Vec<Row>, Fault> {
     let (mut rows, mut row, mut cell) = (Vec::new(), Row::new(), String::new());
     let (mut letters, mut is_quoted) = (text.chars().chain(['\n']).peekable(), false);
