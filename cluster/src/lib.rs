@@ -1,6 +1,7 @@
 //! Works with the other nodes: consensus, replication, routing, placement.
 
 pub mod answerers;
+pub mod auto_split;
 mod cluster;
 pub mod cluster_port;
 pub mod deps;

@@ -1,8 +1,6 @@
 //! Authorisation in the admin API: the caller of a request, and changes of roles.
 
 mod ended_credentials;
-mod former_owners;
-mod old_token_devices;
 
 use std::net::IpAddr;
 use std::sync::Arc;
@@ -14,6 +12,7 @@ use folkmoot_actions::kinds;
 use folkmoot_audit::{Entry, Way};
 use folkmoot_node_core::boot::Running;
 use folkmoot_ports::{ClockPort, PlacementPort};
+use folkmoot_sign_in::{former_owners, old_token_devices};
 use folkmoot_wire::proto::{Creator, SetRole, meta_command::Op};
 use folkmoot_wire::{Code, Fault, ShardId, UserId};
 
@@ -209,8 +208,8 @@ pub async fn keep_marks(running: Arc<Running>) {
         tell_meta_shard(&running),
         tell_homes(&running),
         ended_credentials::record(&running),
-        former_owners::note_departure(&running),
-        old_token_devices::mark(&running)
+        former_owners::note_departure(&running.node.cluster, &running.audit),
+        old_token_devices::mark(&running.node.cluster, &running.audit)
     );
 }
 

@@ -8,7 +8,6 @@ mod archive;
 mod calls;
 mod certificate;
 mod client_keys;
-mod cluster_ca;
 mod development_key;
 mod empty_folder;
 pub mod for_restore;
@@ -42,7 +41,7 @@ use folkmoot_backup::backups::Backups;
 use folkmoot_backup::copy_watch::CopyWatch;
 use folkmoot_backup::folder_copies::Runs;
 use folkmoot_backup::{restored_folder, waiting_files};
-use folkmoot_certificates::{self as certificates, Acme, CertificateState};
+use folkmoot_certificates::{self as certificates, Acme, CertificateState, cluster_ca};
 use folkmoot_chat::rows::digest_key;
 use folkmoot_cluster::deps::{Parts, next_start};
 use folkmoot_cluster::environment::{Clock, SystemClock, SystemRandom, Threads};
@@ -473,7 +472,7 @@ async fn open(
     let mut tasks = vec![
         spawn(Arc::clone(&backups).run()),
         spawn(ballast),
-        spawn(rotation.run(Arc::clone(&node))),
+        spawn(rotation.run(Arc::clone(&node.cluster))),
         spawn(keeper.run()),
         spawn(sharing),
         spawn(reserve.watch(Arc::clone(&node))),

@@ -3,7 +3,7 @@
 //! [`boot`] starts a node from its data folder and its configuration ([`config`]). [`node`] connects the
 //! cluster, the edge and the QUIC listeners; the simulator runs it too.
 
-pub mod auto_split;
+mod auto_split;
 mod ballast;
 pub mod boot;
 pub mod bucket_watch;

@@ -1,10 +1,13 @@
 //! The certificate for clients: the configured one, one from an ACME authority, or a self-signed
 //! one in the data folder, which clients can pin. The node switches to a new one while it runs,
 //! when the configured file changes or before one of the others expires.
+//!
+//! [`cluster_ca`] has the CA that signs the certificates of nodes.
 
 mod acme;
 mod acme_client;
 mod challenges;
+pub mod cluster_ca;
 mod options;
 mod order;
 mod ordered;

@@ -5,9 +5,11 @@ use std::collections::BTreeMap;
 use std::net::IpAddr;
 use std::sync::Arc;
 
+use bytes::Bytes;
 use folkmoot_cluster::Cluster;
 use folkmoot_cluster::questions;
-use folkmoot_wire::{Code, Fault, id_text};
+use folkmoot_wire::proto::ApiKey;
+use folkmoot_wire::{Code, Fault, UserId, id_text};
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 
@@ -21,6 +23,12 @@ const CODE_MS: u64 = 600_000;
 const PENDING_MAX: usize = 10_000;
 const PER_ADDRESS_MAX: usize = 10;
 const CODE_LEN: usize = 10;
+/// How long the key of a laptop lasts, in milliseconds.
+const KEY_MS: u64 = 30 * 24 * 3_600_000;
+/// Maximum number of laptops with a key per person. A further one replaces the oldest.
+const LAPTOPS_MAX: usize = 5;
+/// Maximum length of a laptop's name, in characters.
+const DEVICE_NAME_MAX: usize = 64;
 
 /// A computer that asks for an API key with `folkmoot login`.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -33,6 +41,46 @@ pub struct Laptop {
     /// When the laptop made the request, in milliseconds since 1970. A stored laptop keeps the time
     /// of its first request, from which its code expires.
     pub asked_ms: u64,
+}
+
+impl Laptop {
+    /// Shortens the name `device`, and drops its control characters.
+    pub fn new(hash: [u8; 32], device: &str, address: Option<IpAddr>, asked_ms: u64) -> Self {
+        let device = device.chars().filter(|c| !c.is_control());
+        Self {
+            hash,
+            device: device.take(DEVICE_NAME_MAX).collect(),
+            address,
+            asked_ms,
+        }
+    }
+
+    /// The API key that this laptop gets if `user` confirms its code. The key has no role of its
+    /// own. If the person's role comes from a group at a provider, `role_ends_ms` is the end of
+    /// their sign-in, and the key expires then.
+    pub fn api_key(&self, user: UserId, now_ms: u64, role_ends_ms: Option<u64>) -> ApiKey {
+        ApiKey {
+            hash: Bytes::copy_from_slice(&self.hash),
+            name: format!("laptop-{}", code_of(&self.hash)),
+            created_ms: now_ms,
+            expires_ms: role_ends_ms.unwrap_or(now_ms + KEY_MS),
+            user: user.to_bytes(),
+            ..ApiKey::default()
+        }
+    }
+}
+
+/// The person's oldest keys among `keys`, which must be revoked to make room for the laptop's
+/// `key`. Fails if another person has confirmed the laptop's code.
+pub fn replaced_keys<'a>(keys: &'a [ApiKey], key: &ApiKey) -> Result<Vec<&'a ApiKey>, Fault> {
+    let is_taken = |old: &ApiKey| old.hash == key.hash && old.user != key.user;
+    if keys.iter().any(is_taken) {
+        let detail = "somebody else has confirmed this code";
+        return Err(Fault::new(Code::AlreadyExists, detail));
+    }
+    let is_other = |old: &&ApiKey| old.user == key.user && old.hash != key.hash;
+    let newest_first = keys.iter().rev().filter(is_other);
+    Ok(newest_first.skip(LAPTOPS_MAX - 1).collect())
 }
 
 /// The laptops by their codes, each with the time of its last request.

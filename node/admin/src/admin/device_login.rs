@@ -3,12 +3,11 @@
 
 use axum::extract::Path;
 use axum::{Extension, Json};
-use bytes::Bytes;
 use folkmoot_audit::{Notes, Way};
 use folkmoot_node_core::boot::Running;
 use folkmoot_ops::api::keys::RevokedKey;
 use folkmoot_ops::api::session::{LaptopKey, LoginCode, LoginRequest, NewLogin};
-use folkmoot_sign_in::pending_logins::{Laptop, code_of, normalised, shown};
+use folkmoot_sign_in::pending_logins::{Laptop, code_of, normalised, replaced_keys, shown};
 use folkmoot_wire::proto::{ApiKey, RevokeApiKey, meta_command::Op};
 use folkmoot_wire::{Code, Fault, UserId};
 
@@ -17,13 +16,6 @@ use super::console_host::ConsoleHost;
 use super::providers;
 use super::state::{Admin, AdminState, Answer};
 use crate::access::{self, Caller};
-
-/// How long the key of a laptop lasts, in milliseconds.
-const KEY_MS: u64 = 30 * 24 * 3_600_000;
-/// Maximum number of laptops with a key per person. A further one replaces the oldest.
-const LAPTOPS_MAX: usize = 5;
-/// Maximum length of a laptop's name, in characters.
-const DEVICE_NAME_MAX: usize = 64;
 
 pub(super) async fn ask(
     admin: AdminState,
@@ -43,13 +35,8 @@ pub(super) async fn ask(
     let mut keys = placement.state().api_keys.iter();
     let is_confirmed = keys.any(|key| key.hash[..] == hash[..]);
     if !is_confirmed {
-        let device = asking.device.chars().filter(|c| !c.is_control());
-        admin.laptops.add(Laptop {
-            hash,
-            device: device.take(DEVICE_NAME_MAX).collect(),
-            address,
-            asked_ms: cluster.wall_ms(),
-        })?;
+        let laptop = Laptop::new(hash, &asking.device, address, cluster.wall_ms());
+        admin.laptops.add(laptop)?;
     }
     let code = shown(&code_of(&hash));
     Ok(Json(LoginCode {
@@ -72,21 +59,9 @@ async fn find(admin: &Admin, caller: &Caller, typed: &str) -> Result<(Laptop, Ap
         let detail = "no laptop waits with this code: check it, or run `folkmoot login` again";
         return Err(Fault::new(Code::NotFound, detail));
     };
-    let now_ms = cluster.wall_ms();
-    // The key has no role of its own. If the person's role comes from a group at a provider, the
-    // key expires with the sign-in.
-    let expires_ms = match providers::is_source_of_role(&admin.running, user) {
-        true => caller.expires_ms,
-        false => now_ms + KEY_MS,
-    };
-    let key = ApiKey {
-        hash: Bytes::copy_from_slice(&laptop.hash),
-        name: format!("laptop-{code}"),
-        created_ms: now_ms,
-        expires_ms,
-        user: user.to_bytes(),
-        ..ApiKey::default()
-    };
+    let role_ends_ms =
+        providers::is_source_of_role(&admin.running, user).then_some(caller.expires_ms);
+    let key = laptop.api_key(user, cluster.wall_ms(), role_ends_ms);
     Ok((laptop, key))
 }
 
@@ -118,16 +93,7 @@ pub(super) async fn confirm(
     notes.target(key.name.clone());
     let placement = running.placement();
     let keys = &placement.state().api_keys;
-    if keys
-        .iter()
-        .any(|old| old.hash == key.hash && old.user != key.user)
-    {
-        let detail = "somebody else has confirmed this code";
-        return Err(Fault::new(Code::AlreadyExists, detail).into());
-    }
-    let is_other = |old: &&ApiKey| old.user == key.user && old.hash != key.hash;
-    let others: Vec<&ApiKey> = keys.iter().filter(is_other).collect();
-    for old in others.into_iter().rev().skip(LAPTOPS_MAX - 1) {
+    for old in replaced_keys(keys, &key)? {
         revoke(running, &old.name).await?;
     }
     let is_new = keys.iter().all(|old| old.hash != key.hash);

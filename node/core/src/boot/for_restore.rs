@@ -5,9 +5,10 @@ use std::sync::Arc;
 
 use folkmoot_archive::bucket::Bucket;
 use folkmoot_backup::restored_folder::{LastNode, PlaceForFiles};
+use folkmoot_certificates::cluster_ca;
 use folkmoot_ops::{Folder, open_offline};
 
-use super::{archive, cluster_ca, media};
+use super::{archive, media};
 use crate::config::Config;
 
 /// Opens and tests the storage for uploaded files that `config` names.

@@ -32,7 +32,7 @@ const NODE_FILES: [&str; 16] = [
     "meta.first",
     folkmoot_backup::backups::served::FILE,
     folkmoot_backup::folder_copies::FILE,
-    super::cluster_ca::PROGRESS_FILE,
+    folkmoot_certificates::cluster_ca::PROGRESS_FILE,
     "node.crt",
     "node.key",
     "identity.json",

@@ -5,8 +5,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
+use folkmoot_cluster::auto_split::next_split;
 use folkmoot_consensus::{RaftShard, Sequencer};
-use folkmoot_node_core::auto_split::next_split;
 use folkmoot_ports::ClusterPort;
 use folkmoot_wire::limits::splits::{BUSY_CHECKS, CHECK_EVERY};
 use folkmoot_wire::{GroupId, ShardId};

@@ -8,9 +8,10 @@ use std::time::Duration;
 
 use anyhow::{Context, anyhow, ensure};
 use folkmoot_cluster::Cluster;
+use folkmoot_cluster::environment::{Clock, SystemClock};
 use folkmoot_cluster::join::{Authority, CERTIFICATE_LIFE};
 use folkmoot_cluster::questions;
-use folkmoot_ops::Folder;
+use folkmoot_data_folder::Folder;
 use folkmoot_replication::meta::ca_change::{awaited, unfinished};
 use folkmoot_transport::{ClusterCa, Fingerprint, NodeIdentity, NodeKey};
 use folkmoot_wire::proto::meta_command::Op;
@@ -24,8 +25,6 @@ use zeroize::Zeroizing;
 
 use super::progress::Progress;
 use super::{FolderCa, Held};
-use crate::boot::now;
-use crate::node::Node;
 
 const TOPIC: &str = "new_certificate";
 /// The delay before a failed step is retried. Also the maximum wait for a successful step to appear
@@ -41,7 +40,7 @@ struct Renewal {
 }
 
 /// Keeps this node's data folder and endpoints up to date with the cluster's CA.
-pub(in crate::boot) struct Rotation {
+pub struct Rotation {
     ca: Arc<FolderCa>,
     identity: Arc<NodeIdentity>,
 }
@@ -49,10 +48,7 @@ pub(in crate::boot) struct Rotation {
 impl Rotation {
     /// Loads the CA from the folder, and makes `identity` trust the CAs that it trusted when the
     /// node stopped.
-    pub(in crate::boot) fn open(
-        folder: &Folder,
-        identity: &Arc<NodeIdentity>,
-    ) -> anyhow::Result<Self> {
+    pub fn open(folder: &Folder, identity: &Arc<NodeIdentity>) -> anyhow::Result<Self> {
         let progress = Progress::read(folder)?;
         identity.renew(identity, progress.other_cas())?;
         let ca = FolderCa {
@@ -71,24 +67,23 @@ impl Rotation {
 
     /// Takes each rotation step that is due, and signs other nodes' new certificates. Runs until
     /// the future is dropped.
-    pub(in crate::boot) async fn run(self, node: Arc<Node>) {
-        let cluster: &Cluster = &node.cluster;
-        let (ca, weak_node) = (Arc::clone(&self.ca), Arc::downgrade(&node));
-        questions::serve(cluster, TOPIC, move |renewal: Renewal| {
-            std::future::ready(match weak_node.upgrade() {
-                Some(node) => sign(&ca, &node.cluster, &renewal),
+    pub async fn run(self, cluster: Arc<Cluster>) {
+        let (ca, weak_cluster) = (Arc::clone(&self.ca), Arc::downgrade(&cluster));
+        questions::serve(&cluster, TOPIC, move |renewal: Renewal| {
+            std::future::ready(match weak_cluster.upgrade() {
+                Some(cluster) => sign(&ca, &cluster, &renewal),
                 None => Err(Fault::from(Code::Unavailable)),
             })
         });
         let mut changed = cluster.view.watch();
         loop {
-            let Some(change) = pending_rotation(cluster) else {
+            let Some(change) = pending_rotation(&cluster) else {
                 if changed.changed().await.is_err() {
                     return;
                 }
                 continue;
             };
-            if let Err(error) = self.take_step(cluster, &change).await {
+            if let Err(error) = self.take_step(&cluster, &change).await {
                 tracing::warn!("cannot change to the new CA yet, trying again: {error:#}");
                 sleep(RETRY_DELAY).await;
             }
@@ -205,6 +200,10 @@ impl Rotation {
         progress.certificate = certificate;
         Ok(())
     }
+}
+
+fn now() -> Duration {
+    Duration::from_millis(SystemClock.wall_ms())
 }
 
 /// The unfinished CA rotation, if its current step waits for this node.

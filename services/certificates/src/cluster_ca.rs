@@ -9,17 +9,17 @@ use std::time::Duration;
 use bytes::Bytes;
 use folkmoot_cluster::environment::SystemClock;
 use folkmoot_cluster::join::{Authority, CERTIFICATE_LIFE, Joining};
-use folkmoot_ops::{Folder, Identity, Kind};
+use folkmoot_data_folder::{Folder, Identity, Kind};
 use folkmoot_transport::ClusterCa;
 use folkmoot_wire::{Code, Fault, NodeId};
 use parking_lot::RwLock;
 
 use progress::Progress;
-pub(super) use progress::{PROGRESS_FILE, ca_after_switch, finish_switch};
-pub(super) use rotation::Rotation;
+pub use progress::{PROGRESS_FILE, ca_after_switch, finish_switch};
+pub use rotation::Rotation;
 
 /// How this node answers requests to join.
-pub(super) fn joining(rotation: &Rotation, identity: &Identity) -> anyhow::Result<Joining> {
+pub fn joining(rotation: &Rotation, identity: &Identity) -> anyhow::Result<Joining> {
     if identity.kind == Kind::Development {
         return Ok(Joining::Refused);
     }
@@ -36,7 +36,7 @@ pub(super) fn joining(rotation: &Rotation, identity: &Identity) -> anyhow::Resul
 
 /// Deletes the CA's key from a removed node, unless it may be the last copy. Returns whether the
 /// key was deleted.
-pub(super) fn give_up_key(folder: &Folder, has_other_holder: bool) -> std::io::Result<bool> {
+pub fn give_up_key(folder: &Folder, has_other_holder: bool) -> std::io::Result<bool> {
     // During a CA rotation, the progress file may hold the key of the new CA. The cluster never
     // needs this copy.
     let progress = folder.path().join(PROGRESS_FILE);

@@ -2,15 +2,14 @@
 //! node's replica of the meta shard may be older than the step that the node has confirmed.
 
 use anyhow::Context;
-use folkmoot_ops::Folder;
-use folkmoot_ops::data_folder::pem;
+use folkmoot_data_folder::{Folder, pem};
 use folkmoot_transport::ClusterCa;
 use folkmoot_wire::proto::CaStep;
 use rustls::pki_types::CertificateDer;
 use serde::{Deserialize, Serialize};
 use zeroize::Zeroizing;
 
-pub(in crate::boot) const PROGRESS_FILE: &str = "ca-change.json";
+pub const PROGRESS_FILE: &str = "ca-change.json";
 
 /// The last step that this node has taken. The certificates are DER.
 #[derive(Default, Serialize, Deserialize)]
@@ -30,13 +29,13 @@ pub(super) struct Progress {
 }
 
 /// Completes a switch to the files of a new CA that was interrupted.
-pub(in crate::boot) fn finish_switch(folder: &Folder) -> anyhow::Result<()> {
+pub fn finish_switch(folder: &Folder) -> anyhow::Result<()> {
     Progress::read(folder)?.switch_files(folder)
 }
 
 /// The CA with which the node of this folder would start; `None` if the node lacks the CA's key.
 /// Writes nothing.
-pub(in crate::boot) fn ca_after_switch(folder: &Folder) -> anyhow::Result<Option<ClusterCa>> {
+pub fn ca_after_switch(folder: &Folder) -> anyhow::Result<Option<ClusterCa>> {
     let progress = Progress::read(folder)?;
     match progress.is_switching() && !progress.key.is_empty() {
         true => progress.signer(),

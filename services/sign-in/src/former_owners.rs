@@ -5,8 +5,8 @@
 use std::time::Duration;
 
 use folkmoot_audit::api::AuditFilter;
-use folkmoot_audit::{Entry, Outcome};
-use folkmoot_node_core::boot::Running;
+use folkmoot_audit::{AuditLog, Entry, Outcome};
+use folkmoot_cluster::Cluster;
 use folkmoot_ports::PlacementPort;
 use folkmoot_ports::restored::setting;
 use folkmoot_replication::meta::{
@@ -23,13 +23,12 @@ const PAGE_PAUSE: Duration = Duration::from_millis(20);
 
 /// Records in the meta state whether an owner has left. If so, credentials whose creator is unknown
 /// are paused. Returns once the cluster knows the result.
-pub(super) async fn note_departure(running: &Running) {
-    let cluster = &running.node.cluster;
+pub async fn note_departure(cluster: &Cluster, audit: &AuditLog) {
     while !is_settled(cluster.view.placement().state()) {
         let is_upgraded = began_before_18(cluster.view.placement().state());
         if is_upgraded
             && cluster.leads(ShardId::META)
-            && let Err(fault) = search_and_note(running).await
+            && let Err(fault) = search_and_note(cluster, audit).await
         {
             tracing::warn!(%fault, "cannot note whether an owner has left: trying again");
         }
@@ -45,12 +44,11 @@ fn is_settled(state: &MetaState) -> bool {
         && (!began_before_18(state) || is_noted(OWNER_LEFT) || is_noted(OWNERS_SEARCHED))
 }
 
-async fn search_and_note(running: &Running) -> Result<(), Fault> {
-    let key = match has_former_owner(running).await {
+async fn search_and_note(cluster: &Cluster, audit: &AuditLog) -> Result<(), Fault> {
+    let key = match has_former_owner(cluster, audit).await {
         true => OWNER_LEFT,
         false => OWNERS_SEARCHED,
     };
-    let cluster = &running.node.cluster;
     // The clock of the node that noted the upgrade may be ahead.
     let upgraded = upgraded_ms(cluster.view.placement().state()).unwrap_or(0);
 
@@ -60,14 +58,14 @@ async fn search_and_note(running: &Running) -> Result<(), Fault> {
 
 /// Searches the audit log for a former owner. Waits while a region is unreachable, because that
 /// region's log may hold the only evidence.
-async fn has_former_owner(running: &Running) -> bool {
+async fn has_former_owner(cluster: &Cluster, audit: &AuditLog) -> bool {
     let mut filter = AuditFilter {
         limit: limits::PAGE_ENTRIES as usize,
         ..AuditFilter::default()
     };
     loop {
-        let page = running.audit.search(&filter).await.ok();
-        let placement = running.placement();
+        let page = audit.search(&filter).await.ok();
+        let placement = cluster.view.placement();
         for one in page.as_ref().map_or(&[][..], |page| &page.entries) {
             if shows_former_owner(&one.entry, placement.state()) {
                 return true;

@@ -8,8 +8,8 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use folkmoot_audit::api::AuditFilter;
-use folkmoot_audit::{Entry, Way};
-use folkmoot_node_core::boot::Running;
+use folkmoot_audit::{AuditLog, Entry, Way};
+use folkmoot_cluster::Cluster;
 use folkmoot_ports::restored::setting;
 use folkmoot_ports::{ClusterPort, PlacementPort};
 use folkmoot_replication::meta::creators::OLD_TOKEN_USERS;
@@ -32,13 +32,12 @@ const LISTED_MAX: usize = 500;
 const PAGE_PAUSE: Duration = Duration::from_millis(20);
 
 /// Marks the devices of old client tokens, and returns once all are marked.
-pub(super) async fn mark(running: &Running) {
-    let cluster = &running.node.cluster;
+pub async fn mark(cluster: &Cluster, audit: &AuditLog) {
     while !is_done(cluster.view.placement().state()) {
         let is_upgraded = began_before_18(cluster.view.placement().state());
         if is_upgraded
             && cluster.leads(ShardId::META)
-            && let Err(fault) = Box::pin(search_and_mark(running)).await
+            && let Err(fault) = Box::pin(search_and_mark(cluster, audit)).await
         {
             tracing::debug!(%fault, "cannot mark the devices of old client tokens yet");
         }
@@ -53,16 +52,15 @@ fn is_done(state: &MetaState) -> bool {
 
 /// Finds the users with old client tokens in the audit log, and marks their devices. An unreachable
 /// region delays completion, but not the marking in other regions.
-async fn search_and_mark(running: &Running) -> Result<(), Fault> {
+async fn search_and_mark(cluster: &Cluster, audit: &AuditLog) -> Result<(), Fault> {
     let mut filter = AuditFilter {
         action: "person.token".to_owned(),
         limit: limits::PAGE_ENTRIES as usize,
         ..AuditFilter::default()
     };
-    let cluster = &running.node.cluster;
     let (mut users, mut is_complete) = (BTreeSet::new(), true);
     loop {
-        let page = running.audit.search(&filter).await.ok();
+        let page = audit.search(&filter).await.ok();
         let page = page.ok_or(Code::Unavailable)?;
         is_complete &= page.unreachable.is_empty();
         users.extend(page.entries.iter().filter_map(|one| user_of(&one.entry)));
@@ -78,7 +76,7 @@ async fn search_and_mark(running: &Running) -> Result<(), Fault> {
         _ => "*".to_owned(),
     };
     if is_complete && setting(cluster.view.placement().state(), OLD_TOKEN_USERS) != listed {
-        note(running, OLD_TOKEN_USERS, listed).await?;
+        note(cluster, OLD_TOKEN_USERS, listed).await?;
     }
     for user in users {
         is_complete &= mark_devices(&*cluster.cluster_port, user).await.is_ok();
@@ -86,14 +84,13 @@ async fn search_and_mark(running: &Running) -> Result<(), Fault> {
     if !is_complete {
         return Err(Code::Unavailable.into());
     }
-    note(running, MARKED, cluster.wall_ms().to_string()).await
+    note(cluster, MARKED, cluster.wall_ms().to_string()).await
 }
 
 /// Stores a setting in the meta state.
-async fn note(running: &Running, key: &str, value: String) -> Result<(), Fault> {
+async fn note(cluster: &Cluster, key: &str, value: String) -> Result<(), Fault> {
     let change = Op::set_setting(key, value);
-    let cluster_port = &running.node.cluster.cluster_port;
-    cluster_port.change_cluster(change).await.map(drop)
+    cluster.cluster_port.change_cluster(change).await.map(drop)
 }
 
 /// Returns the user for whom an owner or an API key requested a token in this audit entry.
