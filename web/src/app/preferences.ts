@@ -20,7 +20,7 @@ export interface Preferences {
   readonly askedToNotify: boolean;
   /** The browser or the server has refused notifications for the closed app. */
   readonly isPushRefused: boolean;
-  /** These two are for new messages while the app is open. */
+  /** This setting and the next apply to new messages while the app is open. */
   readonly sound: boolean;
   readonly banners: boolean;
 }
