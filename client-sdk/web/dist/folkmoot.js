@@ -8314,7 +8314,7 @@ var init_thread_marks = __esm({
       #waiting = /* @__PURE__ */ new Map();
       /** The read positions that the tabs have marked, by thread. A server's response can be older than these. */
       #read = /* @__PURE__ */ new Map();
-      /** Takes a new item of the outbox. */
+      /** If this new item of the outbox marks a thread, remembers its read position and whether the user follows it. */
       take({ record, done: done2 }) {
         if (record.kind !== "threadMark") return;
         const { group, root, seq } = record;
@@ -8385,7 +8385,7 @@ var init_mention_marks = __esm({
     MentionMarks = class {
       /** For a group, a thread or a message, the seq up to which its mentions are read. */
       #read = /* @__PURE__ */ new Map();
-      /** Takes a new record of the outbox. */
+      /** If this new record of the outbox is a read mark, remembers which mentions it ends. */
       take(record) {
         const { group } = record;
         if (record.kind === "mark") this.#raise(`${group} group`, record.mentionsTo ?? record.seq);
@@ -10001,7 +10001,7 @@ var init_device = __esm({
       get user() {
         return this.#context.host.session()?.welcome.user ?? userIdBytes(this.notes.user ?? "");
       }
-      /** A text that changes when the user's devices change, so that each conversation needs a rekey. */
+      /** An opaque version of the user's list of devices. When it changes, each conversation needs a new key. */
       get generation() {
         return `${this.#status?.generation}`;
       }
@@ -10049,7 +10049,7 @@ var init_device = __esm({
         );
         return this.#loading;
       }
-      /** The keys, for a call that does not change them. Rejects with `no_keys` if this device has none. */
+      /** Returns this device's keys, for a call that does not change them. Rejects with `no_keys` if it has none. */
       async own() {
         await this.load();
         if (this.state === "loading") await this.refreshOnce();
@@ -10894,8 +10894,8 @@ var init_tree_update = __esm({
         return this.#home.holders.some(({ user }) => sameBytes(user, me)) && !this.#home.leaving.some((user) => sameBytes(user, me));
       }
       /**
-       * Gives up the user's leaves in the MLS tree, which belong to keys that the user has lost. While they stay, nobody
-       * sees that the user is waiting to be let in.
+       * Requests the removal of the user's leaf nodes from the MLS tree, because the user has lost the keys for them. While
+       * these nodes stay, nobody sees that the user is waiting to be let in.
        */
       async #giveUpLeaves() {
         await ask(this.#context, { case: "giveUpLeaves", value: { group: this.#id, number: this.#home.number } }, "ok");
@@ -11061,8 +11061,8 @@ var init_trees = __esm({
         });
       }
       /**
-       * After a bump, finds out who is waiting to be let into a group that is not open. A bump for a mere message causes no
-       * request.
+       * Handles a bump (a notice that a group which is not open has changed): finds out who is waiting to be let in. A bump
+       * for a mere message causes no request.
        */
       bumped(group, { seq, count }) {
         if (isDirect(group) || this.#events.get(group) === seq - count) return;
@@ -11805,8 +11805,8 @@ var init_chosen = __esm({
         return this.#change((all2) => all2.filter((one) => one.group !== group || isFresh(one) || !isOvertaken(one)));
       }
       /**
-       * Drops those of `choices` that were made for another membership. Returns the ids of the members whom the remaining
-       * ones cover.
+       * Drops the `choices` that were made for a different join of their user than the present one. Returns the ids of the
+       * members whom the remaining choices cover.
        */
       async remaining(group, choices, home) {
         if (choices.length === 0) return [];
@@ -12250,7 +12250,7 @@ var init_opener = __esm({
           if (after.includes("key_pending")) throw encryptionError("key_pending", "a key is still missing", true);
         });
       }
-      /** Whether this device has already decrypted a different message with this entry's seq. */
+      /** Whether a node has swapped this entry: this device has already decrypted another message with its seq. */
       isExchanged(group, entry) {
         const { seq, clientMsgId } = headerOf(entry);
         return entry.bodyHash.length === 0 && !sameBytes(this.#known.get(`${group} ${seq}`)?.message ?? clientMsgId, clientMsgId);
@@ -12752,8 +12752,8 @@ var init_sweep = __esm({
           timers2.run("check all conversations", afterMs, async () => this.#device.state === "ready" && this.run());
       }
       /**
-       * Schedules a check after a bump of the user's self group, or of a conversation that was never checked. Either may
-       * mean that the user was let in.
+       * Schedules a check after a bump (a notice of a change) for the user's private group, or for a conversation that was
+       * never checked. Either may mean that the user was let in.
        */
       bumped(group) {
         if (isSelfGroup(group) || isEncrypted(group) && !this.#marks[group]?.split(" ")[1])
@@ -15481,7 +15481,7 @@ var init_engine = __esm({
         const why = "the recovery key is not marked as saved, so nothing was deleted: let the user save one first";
         throw refusalError(Code.Forbidden, why);
       }
-      /** Deletes the keys if they are kept outside the store, in the option `keys`. */
+      /** Deletes this device's keys if the option `keys` stores them. Does nothing if they are in the client's store. */
       async eraseKeys() {
         if (this.#context.host.options.keys !== void 0) await this.#context.vault.erase();
       }
@@ -16952,7 +16952,7 @@ var init_reader = __esm({
       get hasTurn() {
         return this.#turns.length > 0;
       }
-      /** The next fetched page. Throws if the stream cannot continue. */
+      /** Takes the next fetched page, or returns undefined if none is ready. Throws if the stream cannot continue. */
       take() {
         if (this.#failure !== void 0) throw this.#failure.error;
         const turn = this.#turns.shift();
@@ -17359,7 +17359,7 @@ var init_shared_news = __esm({
     init_ids();
     SharedNews = class {
       #list;
-      /** The bumps that are held back until the list of conversations has their unread count, by group. */
+      /** By group, the bumps (notices of new entries) held back until the list of conversations has their unread count. */
       #bumps = /* @__PURE__ */ new Map();
       constructor(list, bump) {
         this.#list = list;
@@ -18090,7 +18090,7 @@ var Preparation = class {
     const given = item.record.attachments.filter(({ object }) => object !== NOT_UPLOADED.object);
     await this.#host.update(item, { attachments: [...given, ...uploaded], files: void 0 });
   }
-  /** Throws `file_lost` unless the store has all files of the item. */
+  /** Reads the item's files and previews from the store. Throws `file_lost` if a file is missing. */
   async #readFiles({ record: { id, files = [] } }) {
     const { store } = this.#host;
     const stored = store === void 0 ? [] : await readFiles(store, id, 2 * files.length);
@@ -19901,7 +19901,10 @@ var Conversations = class extends Emitter {
     const known = this.#groups.get(group);
     return known && Math.max(known.count - known.shown.unread, readCount(known, this.#read.get(group)));
   }
-  /** Only the home knows where the mentions are that a row does not list. Asks it when it has stored the read position. */
+  /**
+   * Reloads a group's row after a delay in which the home region can store the read position. Only the home region can
+   * count the unread mentions that the row does not list.
+   */
   #recount(group) {
     clearTimeout(this.#recounts.get(group));
     const timer = backgroundTimeout(() => {
@@ -20506,7 +20509,7 @@ init_limits();
 init_outbox_records();
 var anchorOf = ({ seq, chain }) => ({ seq, chain: hex(chain) });
 var GroupOutbox = class {
-  /** The session whose server has confirmed the timeline. */
+  /** The session whose server has confirmed that the timeline matches its log. */
   checkedIn;
   /** If set, the error with which the group refuses new items. */
   refusal;
@@ -20562,7 +20565,7 @@ var GroupOutbox = class {
   flush() {
     return this.#outbox.flush(this.#id);
   }
-  /** Whether a server has confirmed this entry of the timeline. */
+  /** Whether the timeline has this entry, and the server of `session` has confirmed the timeline. */
   confirms(session, { seq, chain }) {
     return this.checkedIn === session && this.#timeline.entries.some((entry) => entry.seq === seq && hex(entry.chain) === chain);
   }
@@ -20719,7 +20722,7 @@ var GroupRequests = class extends Emitter {
   requestQueue;
   /** @internal */
   idBytes;
-  /** A private field, so that a log of the group cannot show the client's token. */
+  /** The group's options. The field is private, so that logging the group cannot print the client's token. */
   #options;
   constructor(bytes2, options) {
     super();
@@ -20830,7 +20833,7 @@ var GroupLive = class extends GroupRequests {
   #counts;
   #view;
   #growingTexts;
-  /** Pieces of streamed messages up to this seq may have been missed. */
+  /** The highest seq of the streamed messages whose pieces this client may have missed. */
   #missedUpToSeq = 0;
   /**
    * Number of consecutive refusals to watch the group. It sets the backoff of `#retryTimer`, the timer of the next attempt.
@@ -20895,7 +20898,7 @@ var GroupLive = class extends GroupRequests {
       stayAtEnd: options.stayAtEnd || this.#wanted.stayAtEnd
     };
   }
-  /** @internal */
+  /** @internal The options that `want` has turned on. */
   get wanted() {
     return this.#wanted;
   }
@@ -20930,7 +20933,7 @@ var GroupLive = class extends GroupRequests {
     this.#viewers = void 0;
     this.emit("viewers", void 0);
   }
-  /** @internal */
+  /** @internal Records that pieces of the streamed messages up to the seq `head` may have been missed. */
   missedPieces(head) {
     this.#missedUpToSeq = head;
     this.#withTexts((texts) => texts.missed(head));
@@ -20942,7 +20945,7 @@ var GroupLive = class extends GroupRequests {
     view.on("change", ([change]) => change?.kind === "streamed" || refresh());
     refresh();
   }
-  /** @internal */
+  /** @internal Handles a push of signals: emits its counts, values and viewers, and applies its pieces of text. */
   takeSignals({ counts, values, pieces, viewers }) {
     if (counts.length > 0) this.emit("counts", new Map(counts.map(({ name, count }) => [name, Number(count)])));
     for (const { sender, name, value } of values) {
@@ -21251,7 +21254,10 @@ var ReadPosition = class {
     const news = entries.slice(entries.findLastIndex(({ seq }) => seq <= headSeq) + 1);
     return this.#mentions.unread(this.#group, [...unreadMentions, ...news.flatMap((entry) => mentionsBy(entry, me))]);
   }
-  /** Whether a mark is worth a request although it moves no cursor, as after the user has sent a message. */
+  /**
+   * Whether a read mark at `seq` may clear an unread mention. Such a mark is worth a request even if it moves no
+   * cursor, as after the user has sent a message.
+   */
   #endsMention(seq, canWait) {
     if (!canWait && this.#hooks.row() === void 0) return seq > this.#mentions.readTo(this.#group);
     return this.#unreadMentions().some(({ thread, entry }) => thread === void 0 && entry <= seq);
@@ -21898,7 +21904,7 @@ var Threads = class extends Emitter {
     }
     return this.#followed;
   }
-  /** Whether a server has named the threads. Until then, `followed` is empty. */
+  /** Whether the followed threads have been loaded from a server. Until then, `followed` is empty. */
   get loaded() {
     return this.#isLoaded;
   }
@@ -21944,7 +21950,7 @@ var Threads = class extends Emitter {
   get hasEmptyInbox() {
     return this.#answer?.groups.length === 0;
   }
-  /** @internal The client asks for an `Opening`. */
+  /** @internal Called when the client requests an `Opening`, the data that comes with a group's activation. */
   asking() {
     this.#forgetMarks = this.#marks.asking(this.#group);
   }
@@ -23277,7 +23283,9 @@ var Reports = class extends Emitter {
     checkLength(text);
     await this.#answer(id, text);
   }
-  /** @internal */
+  /**
+   * @internal Replaces `notices` with those that are unexpired at the time `now`, and emits an event if they differ.
+   */
   take(notices, now) {
     const current2 = notices.filter(({ until }) => until > now);
     if (JSON.stringify(current2) === JSON.stringify(this.#notices)) return;
@@ -25982,7 +25990,7 @@ var Store = class {
       return Promise.all([...messages, ...changes.map(async ([, bytes2]) => decode(await this.#textOf(bytes2)))]);
     }, []);
   }
-  /** Moves into the outbox what older clients have left. The messages of one that is still open are its own. */
+  /** Moves unsent changes that older SDKs have stored into the outbox. An older client that is still open keeps its messages. */
   async #takeOverOld() {
     const records = await this.#database.read(async (db) => {
       if ((await db.messages()).some(({ tab }) => tab !== ALL_TABS)) await db.adopt(ALL_TABS);
@@ -27381,7 +27389,10 @@ var Rings = class extends Emitter {
   get list() {
     return this.#list;
   }
-  /** Asks whether a group rings. Call it when you learn of a call in another way, such as by a push notification. */
+  /**
+   * Asks a server whether a call in this group rings for the user. Call it when you learn of a call in another way,
+   * such as by a push notification.
+   */
   check(group) {
     void this.#fetchCall(group);
   }

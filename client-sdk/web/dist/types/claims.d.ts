@@ -11,5 +11,8 @@ export interface Bearer {
     readonly hash?: string;
 }
 export declare function bearerOf(token: string): Bearer;
-/** Two different tokens can belong to one user, so they only tell users apart if both have a subject. */
+/**
+ * Compares the users whom two tokens name. Two different tokens can belong to one user, so the result is `other` only
+ * if both have a subject.
+ */
 export declare function compareBearers(one: Bearer | undefined, other: Bearer): "same" | "other" | "unknown";

@@ -23,8 +23,9 @@ export interface Conversation extends OwnSettings {
     /** Number of unread messages. `badge` formats it. */
     readonly unread: number;
     /**
-     * Number of unread mentions of this user by name, and of answers to them. Only a read mark ends one, so its message
-     * can be read: if the user has sent a message since, or an edit has added the mention.
+     * Number of unread mentions of this user by name, and of answers to them. Only a read mark clears a mention. So a
+     * mention can stay unread although its message counts as read: if the user has sent a message since, or if an edit
+     * has added the mention.
      */
     readonly mentions: number;
     /** Number of unread mentions of all members. */

@@ -8,7 +8,7 @@ import type { Timeline } from "./timeline.js";
 import type { View } from "./view.js";
 export declare class GroupOutbox {
     #private;
-    /** The session whose server has confirmed the timeline. */
+    /** The session whose server has confirmed that the timeline matches its log. */
     checkedIn: Session | undefined;
     /** If set, the error with which the group refuses new items. */
     refusal: FolkmootError | undefined;
@@ -30,7 +30,7 @@ export declare class GroupOutbox {
     /** Ends the pause before the group's read mark. With `isAtOnce`, the mark is sent during this call. */
     hurry(isAtOnce: boolean): void;
     flush(): Promise<void>;
-    /** Whether a server has confirmed this entry of the timeline. */
+    /** Whether the timeline has this entry, and the server of `session` has confirmed the timeline. */
     confirms(session: Session, { seq, chain }: Anchor): boolean;
     /** Tells the outbox which of the user's messages appear among these entries of the timeline, and so are committed. */
     saw(entries: readonly Entry[], me: string | undefined): void;

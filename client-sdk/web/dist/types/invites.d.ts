@@ -32,7 +32,7 @@ export interface Invitation {
     readonly approval: boolean;
     /** People can create an account with it. */
     readonly accounts: boolean;
-    /** These two: as in `NewLink`. */
+    /** `accountKind` and `accountUntil` mean the same as in `NewLink`. */
     readonly accountKind?: string;
     readonly accountUntil?: number;
 }

@@ -19,7 +19,7 @@ export declare function mentionsBy(entry: Entry, me: string): UnreadMention[];
 /** Remembers which mentions the marks of all tabs have ended, because the answers of a server can be older. */
 export declare class MentionMarks {
     #private;
-    /** Takes a new record of the outbox. */
+    /** If this new record of the outbox is a read mark, remembers which mentions it ends. */
     take(record: Waiting): void;
     /** The seq up to which a mark has ended all of the group's mentions outside threads. */
     readTo(group: string): number;

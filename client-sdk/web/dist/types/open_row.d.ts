@@ -17,7 +17,8 @@ export interface OpenLog {
     readonly keepFor: number;
     readonly isAdmin: boolean;
     /**
-     * The group's own row. It, `profile` and `threads` are undefined if the server's row in the list may be more recent.
+     * The group's own row. This field, `profile` and `threads` are undefined if the server's row in the list may be
+     * newer.
      */
     readonly value?: GroupValue;
     readonly profile?: GroupProfile;

@@ -21,11 +21,11 @@ export interface Item {
     isStored?: boolean;
     /** Whether the store had the item when this client started. */
     isLeftOver?: boolean;
-    /** `isHeldUp`, `isKept` and `uploads` are described in `Outgoing`. */
+    /** Whether the item waits behind an unprepared one. `Outgoing` describes this field, `isKept` and `uploads`. */
     isHeldUp: boolean;
     isKept: boolean | undefined;
     uploads?: readonly Upload[] | undefined;
-    /** The uploads with which a call of this client has made the item. */
+    /** The uploads of the item's files, if a call of this client has created the item. */
     sources?: readonly Promise<Upload>[] | undefined;
     /** Resolves when `isKept` is known. */
     kept?: Promise<void>;
@@ -79,7 +79,7 @@ export declare abstract class OutboxItems {
     protected abstract kick(group: string): void;
     /** Called before the listeners learn that an item is new, has another state, or is gone. */
     protected abstract changing(item: Item): void;
-    /** Called after each note of another tab. */
+    /** Called after this tab has received a `Note` from another tab. */
     protected abstract heard(note: Note): void;
     of(group: string): readonly Item[];
     get isClosed(): boolean;

@@ -123,7 +123,7 @@ export type EntryChange = {
     readonly kind: "mentionMark";
     readonly seqs: readonly number[];
 });
-/** What must happen before a message or an edit can leave. */
+/** The work that remains before a message or an edit can be sent: uploading files, and finishing the text. */
 export interface Preparations extends Pick<Outgoing, "files"> {
     /** The input of the application's `Finisher`. */
     readonly unfinished?: object | undefined;
@@ -162,7 +162,7 @@ export interface Progress {
     readonly clientMsgId?: Uint8Array | undefined;
     /** Whether a region has stored the message as tentative. */
     readonly isAccepted?: boolean;
-    /** Whether the user has let the message pass those that hold it up. */
+    /** Whether the user has chosen to send the message ahead of the unprepared ones before it. */
     readonly goesAhead?: boolean;
     readonly delayedBy?: ErrorFields | undefined;
     /** Why a server refused the message. */

@@ -27,7 +27,10 @@ export declare function forwardedCopies<Target extends {
 }[]>;
 /** Builds the outbox's form of a message. Throws a TypeError if `post.data` is not an object, or a red packet is malformed. */
 export declare function newMessageOf(text: string, post: Omit<QueuedPost, "text">): NewMessage & Preparations;
-/** Adds the files of a post to its message, and begins their uploads. Returns these, unless all are done. */
+/**
+ * Adds a post's files to its message, and starts their uploads. Returns the message, and the uploads unless all are
+ * done.
+ */
 export declare function withUploads(message: NewMessage, files: QueuedPost["files"], media: Media): [NewMessage & Preparations, Promise<Upload>[]?];
 type Sendable = Extras & Pick<Outgoing, "text" | "action" | "mentions" | "replyTo" | "thread" | "clientMsgId">;
 /** Builds the `Send` request for a message. Throws `invalid` for a wrong id or number, as a server would. */

@@ -11,7 +11,7 @@ export interface ScheduledMessage {
     /** In milliseconds since 1970. */
     readonly time: number;
     readonly text: string;
-    /** These two as in `Post`. */
+    /** The application's own type of the message. `kind` and `data` mean the same as in `Post`. */
     readonly kind?: string | undefined;
     readonly data?: AppData | undefined;
     readonly attachments: readonly Attachment[];

@@ -19,7 +19,7 @@ export declare const countUnreadThreads: (followed: Iterable<FollowedThread>) =>
 export declare const ALL_THREADS = 0;
 export declare class ThreadMarks {
     #private;
-    /** Takes a new item of the outbox. */
+    /** If this new item of the outbox marks a thread, remembers its read position and whether the user follows it. */
     take({ record, done }: Item): void;
     /** Returns a thread from the server's response, with this client's marks applied. */
     apply(group: string, state: Omit<ThreadState, "$typeName">): FollowedThread;

@@ -14,7 +14,7 @@ export declare class Threads extends Emitter<ThreadsEvents> {
      * stay up to date.
      */
     get followed(): ReadonlyMap<number, FollowedThread>;
-    /** Whether a server has named the threads. Until then, `followed` is empty. */
+    /** Whether the followed threads have been loaded from a server. Until then, `followed` is empty. */
     get loaded(): boolean;
     /**
      * Marks a thread as read up to `seq`, by default the newest entry of the group. This does not make the user follow

@@ -19,12 +19,12 @@ export interface CallInfo {
     readonly seats: number;
     /** For how many more milliseconds this user's devices ring; 0 if they do not ring. */
     readonly ringMs: number;
-    /** The user id of the caller. It and `callerName` are set only while `ringMs` is above 0. */
+    /** The caller's user id. This field and `callerName` are set only while `ringMs` is above 0. */
     readonly caller: string;
     readonly callerName: string;
 }
 export declare function personOf({ seat, user, name, microphone, camera, screen, hand, reconnecting }: WirePerson): CallPerson;
-/** Resolves with undefined if no call is running in the group. */
+/** Reads the running call of a group. Resolves with undefined if there is none. */
 export declare function readCall(client: Folkmoot, group: string): Promise<CallInfo | undefined>;
 /**
  * Fetches the field `call` of one message, such as the last line of a conversation. Resolves with undefined if the

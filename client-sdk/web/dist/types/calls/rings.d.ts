@@ -1,4 +1,4 @@
-/** Finds the calls for which this device rings, and ends each ring as soon as it has no reason any more. */
+/** Finds the incoming calls for which this device rings, and ends each ring once it is answered, ignored or over. */
 import type { Folkmoot } from "../client.js";
 import { Emitter } from "../emitter.js";
 import type { Group } from "../group.js";
@@ -22,7 +22,10 @@ export declare class Rings extends Emitter<RingsEvents> {
     constructor(client: Folkmoot, { open }?: RingsOptions);
     /** The calls that ring now, the oldest first. */
     get list(): readonly CallInfo[];
-    /** Asks whether a group rings. Call it when you learn of a call in another way, such as by a push notification. */
+    /**
+     * Asks a server whether a call in this group rings for the user. Call it when you learn of a call in another way,
+     * such as by a push notification.
+     */
     check(group: string): void;
     /**
      * Accepts a call, which ends the ring on all devices of the user. Call it before you ask for the microphone, and then

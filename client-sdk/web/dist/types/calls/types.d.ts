@@ -7,7 +7,7 @@ export type CallTrack = typeof globalThis extends {
 } ? Track : {
     readonly kind: string;
 };
-/** What a seat can send. */
+/** The kinds of media that a device in a call can send. */
 export type CallSource = "microphone" | "camera" | "screen" | "screenSound";
 export type CallTracks = {
     readonly [Source in CallSource]?: CallTrack | undefined;
