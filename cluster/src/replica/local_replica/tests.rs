@@ -12,7 +12,7 @@ use tokio::sync::mpsc;
 use super::*;
 use crate::environment::SystemClock;
 use crate::environment::tests::stamps;
-use crate::health::snapshot_verifier::{Keeps, SnapshotVerifier};
+use crate::health::snapshot_verifier::{ReplicaSlots, SnapshotVerifier};
 use crate::replica::state_machine::ShardMachine;
 use crate::view::ClusterView;
 use crate::write::router::tests::{ME, SHARD, state};
@@ -57,7 +57,7 @@ fn machine(store: &Arc<dyn Store>) -> (ShardMachine, Arc<SlotOwnership>) {
     let verifier = Arc::new(SnapshotVerifier {
         cluster: CLUSTER,
         damaged: Arc::default(),
-        keeps: Keeps {
+        keeps: ReplicaSlots {
             shard: SHARD,
             made: shard.made,
             extent: Arc::clone(&extent),

@@ -21,6 +21,8 @@ const ALLOWED: &[&str] = &[
     "services/backup/src/ended_access.rs",
     // Imports and exports carry the marks along, and check no credential.
     "services/import-export/src/",
+    // A person's details show whether they are disabled, which checks no credential.
+    "services/edge/src/requests/people.rs",
 ];
 
 const MARKS: &[&str] = &["disabled", "disabled_ms", "signed_out_ms"];
