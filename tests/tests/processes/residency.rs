@@ -374,15 +374,16 @@ fn nodes_abroad_that_join_during_the_settling_keep_nothing() {
     for _ in 0..2 {
         cluster.join("us", &flags);
     }
-    // The new voters of the American shard have received its Raft log.
-    let joined = [3, 4].map(|at| cluster.nodes[at].data.as_path());
-    markers.assert_found(&joined, |name| name == MOVED);
     cluster.nodes[2].again();
 
     until("the end of all purges", || {
         let answer = cluster.nodes[EU].ask(&["where", &moved]);
         answer.status.success().then_some(())
     });
+    // As new voters of the American shard, they may have received European data with it.
+    for joined in &cluster.nodes[3..] {
+        assert!(joined.log().contains("it rewrites its store"));
+    }
     let mut abroad: Vec<&mut Node> = cluster.nodes.iter_mut().collect();
     abroad.remove(EU);
     markers.assert_none_after_stop(&mut abroad);
