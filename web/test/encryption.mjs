@@ -323,8 +323,14 @@ test("ann writes encrypted on two devices, and loses no message", { timeout: 600
     const found = new Promise((resolve) => desk.browser.on("ServiceWorker.workerRegistrationUpdated", resolve));
     await desk.browser.call("ServiceWorker.enable");
     const [{ registrationId }] = (await found).registrations;
-    const shown =
-      "navigator.serviceWorker.ready.then((worker) => worker.getNotifications()).then(([one]) => one?.body)";
+    // The browser's record also has the notifications that the open app closes before the test can look.
+    const shown = [];
+    desk.browser.on("BackgroundService.backgroundServiceEventReceived", ({ backgroundServiceEvent: event }) => {
+      if (event.eventName !== "Notification displayed" || event.instanceId !== "messages") return;
+      shown.push(event.eventMetadata.find(({ key }) => key === "Body").value);
+    });
+    await desk.browser.call("BackgroundService.startObserving", { service: "notifications" });
+    await desk.browser.call("BackgroundService.setRecording", { service: "notifications", shouldRecord: true });
     for (const [bytes, text] of [
       [body, `pushed ${SECRET}`],
       [body.map((byte, at) => (at === 40 ? byte ^ 1 : byte)), "Encrypted message"],
@@ -332,7 +338,8 @@ test("ann writes encrypted on two devices, and loses no message", { timeout: 600
       const encrypted = { header: Buffer.from(header).toString("base64"), body: Buffer.from(bytes).toString("base64") };
       const data = JSON.stringify({ title: "Bob", body: "New message", group: chat.id, messages: 1, encrypted });
       await desk.browser.call("ServiceWorker.deliverPushMessage", { origin, registrationId, data });
-      await until(async () => (await desk.browser.value(shown)) === text);
+      await until(() => shown.length > 0);
+      assert.equal(shown.shift(), text);
     }
   });
 
