@@ -176,7 +176,7 @@ pub struct Adoption {
     #[serde(default)]
     #[arg(
         long,
-        help = "All incoming webhooks that applications created before the cluster reached apply version 18"
+        help = "All incoming webhooks that applications created before the upgrade from release 58b039a"
     )]
     pub old_webhooks: bool,
     /// Also adopts everything that is paused.
