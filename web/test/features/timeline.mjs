@@ -1,7 +1,9 @@
 // Threads, the inbox, waiting messages and the way through old messages, on a phone. FOLKMOOT is the path of the program.
 import assert from "node:assert/strict";
 import test from "node:test";
+import { groupIdBytes } from "../../../client-sdk/web/dist/folkmoot.js";
 import { Browser } from "../browser.mjs";
+import { until } from "../calls/chat_node.mjs";
 import { fullSizeStep, office, step, User } from "../user.mjs";
 
 /** Whether the last element with this text is on the screen. */
@@ -48,6 +50,14 @@ test("ann keeps up with threads", { timeout: 600_000 }, async (t) => {
     await ann.reads("62 replies", ".thread-count");
     assert.ok(await browser.value(shows(".thread .message", "which one?")), "a new reply does not move the reader");
     await ann.audit("a thread");
+    // A mention is read only after a moment on the screen, and sending scrolls it away.
+    const laptop = await server.node.connect("ann");
+    const request = { case: "getInbox", value: { groups: [groupIdBytes(id)] } };
+    await until(
+      "the end of the mention",
+      async () => (await laptop.request(request, "inbox")).groups[0].unread.length === 0,
+    );
+    laptop.close();
     await browser.insert("The green one");
     await ann.press("Send", ".panel .composer");
     await ann.sees(shows(".thread .message:not(.is-pending)", "The green one"), "the answer");
