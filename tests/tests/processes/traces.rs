@@ -10,8 +10,10 @@ use std::path::{Path, PathBuf};
 
 use memchr::memmem;
 
-/// Either end of a text counts, because a chance match may cut the other one.
+/// Any part of this length counts as the text, because chance matches may cut both of its ends.
 const PART: usize = 12;
+/// The distance between the parts that are searched for. The last part is always among them.
+const STEP: usize = 5;
 
 /// A text that shares nothing with those of other names. It is in lower case, like nicks in keys.
 pub fn unique(name: &str) -> String {
@@ -30,9 +32,10 @@ pub fn found_in(folder: &Path, texts: &[&str]) -> BTreeMap<String, Vec<PathBuf>>
         } else if !path.ends_with("ballast") {
             // A running node may have deleted the file.
             let content = fs::read(&path).unwrap_or_default();
-            let has = |part: &str| memmem::find(&content, part.as_bytes()).is_some();
+            let has = |part: &[u8]| memmem::find(&content, part).is_some();
             for text in texts {
-                if has(&text[..PART]) || has(&text[text.len() - PART..]) {
+                let parts = || text.as_bytes().windows(PART);
+                if parts().step_by(STEP).chain(parts().next_back()).any(has) {
                     found
                         .entry((*text).to_owned())
                         .or_default()
