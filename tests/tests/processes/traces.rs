@@ -24,6 +24,7 @@ pub fn unique(name: &str) -> String {
 
 /// The texts that are in a folder, each with its files.
 pub fn found_in(folder: &Path, texts: &[&str]) -> BTreeMap<String, Vec<PathBuf>> {
+    assert!(texts.iter().all(|text| text.len() >= PART), "{texts:?}");
     let mut found = BTreeMap::<String, Vec<PathBuf>>::new();
     let mut paths = vec![folder.to_owned()];
     while let Some(path) = paths.pop() {
