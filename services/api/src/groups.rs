@@ -121,7 +121,7 @@ pub(crate) struct Group {
     members_add: bool,
     /// All members can pin messages, not only admins.
     members_pin: bool,
-    /// Who may start a voice or video call.
+    /// Limits which members may start a voice or video call.
     callers: Callers,
     /// A thread's replies count as unread only for members who follow that thread.
     threads_apart: bool,
@@ -228,7 +228,7 @@ pub(crate) struct GroupChange {
     members_add: Option<bool>,
     /// All members can pin messages, not only admins.
     members_pin: Option<bool>,
-    /// Who may start a voice or video call.
+    /// Limits which members may start a voice or video call.
     callers: Option<Callers>,
     /// A thread's replies count as unread only for members who follow that thread. You cannot turn
     /// this setting off again.

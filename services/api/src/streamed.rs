@@ -233,8 +233,8 @@ async fn wait_for_refusal(api: &Api, application: &Application, author: &Author)
 
 /// Stop a streamed message
 ///
-/// The message keeps its text so far, and its writer is told to stop. With `as`, the user must be
-/// the writer, the author of the message that it replies to, or an admin.
+/// The message keeps its text so far, and the node tells its writer to stop. With `as`, the user
+/// must be the writer, the author of the message that it replies to, or an admin.
 #[utoipa::path(
     post, path = "/v1/groups/{group}/messages/{seq}/stop",
     params(GroupPath, MessagePath, Author),
