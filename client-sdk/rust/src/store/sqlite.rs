@@ -7,6 +7,8 @@ mod gaps;
 mod log;
 mod seal;
 mod search;
+#[cfg(test)]
+mod tests;
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};

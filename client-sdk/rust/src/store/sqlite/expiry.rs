@@ -82,20 +82,19 @@ impl Database {
                 .execute(insert, params![id, keep_ms.cast_signed()])?;
             self.schedule_check(0);
         }
-        if floor > 0 && self.delete_up_to(id, floor.cast_signed(), 0)? {
+        if floor > 0 && self.delete_up_to(id, floor.cast_signed())? {
             self.truncate_wal()?;
         }
         Ok(())
     }
 
-    /// Deletes the entries of a group that are at or before `seq`, or at or before `time`. Returns
-    /// whether there were any.
-    fn delete_up_to(&self, group: &[u8], seq: i64, time: i64) -> rusqlite::Result<bool> {
-        let old = "FROM entries WHERE group_id = ?1 AND (seq <= ?2 OR time <= ?3)";
+    /// Deletes the entries of a group that are at or before `seq`. Returns whether there were any.
+    fn delete_up_to(&self, group: &[u8], seq: i64) -> rusqlite::Result<bool> {
+        let old = "FROM entries WHERE group_id = ?1 AND seq <= ?2";
         let delete = self.db.unchecked_transaction()?;
         let words = format!("DELETE FROM words WHERE rowid IN (SELECT id {old})");
-        delete.execute(&words, params![group, seq, time])?;
-        let deleted = delete.execute(&format!("DELETE {old}"), params![group, seq, time])?;
+        delete.execute(&words, params![group, seq])?;
+        let deleted = delete.execute(&format!("DELETE {old}"), params![group, seq])?;
         delete.commit()?;
         Ok(deleted > 0)
     }
@@ -118,7 +117,7 @@ impl Database {
         }
     }
 
-    fn delete_expired_at(&self, now_ms: u64) -> rusqlite::Result<()> {
+    pub(super) fn delete_expired_at(&self, now_ms: u64) -> rusqlite::Result<()> {
         let now = now_ms.cast_signed();
         let deleted = [
             self.erase_timed_out(now)?,
@@ -167,17 +166,15 @@ impl Database {
         let periods: Vec<(Vec<u8>, i64)> = periods.collect::<rusqlite::Result<_>>()?;
         let mut has_deleted = false;
         for (group, keep) in periods {
-            let oldest = || {
-                let sql = "SELECT time FROM entries WHERE group_id = ?1 ORDER BY seq LIMIT 1";
-                self.db
-                    .query_row(sql, [&group], |row| row.get::<_, i64>(0))
-                    .optional()
-            };
-            let until = now.saturating_sub(keep);
-            if oldest()?.is_some_and(|time| time <= until) {
-                has_deleted |= self.delete_up_to(&group, 0, until)?;
-            }
-            if let Some(time) = oldest()? {
+            // `time` is the HLC, which never decreases, so the expired entries begin the log.
+            let sql = "SELECT seq, time FROM entries WHERE group_id = ?1 AND time > ?2 ORDER BY seq LIMIT 1";
+            let values = params![group, now.saturating_sub(keep)];
+            let first_kept: Option<(i64, i64)> = (self.db)
+                .query_row(sql, values, |row| Ok((row.get(0)?, row.get(1)?)))
+                .optional()?;
+            let floor = first_kept.map_or(i64::MAX, |(seq, _)| seq - 1);
+            has_deleted |= self.delete_up_to(&group, floor)?;
+            if let Some((_, time)) = first_kept {
                 self.schedule_check(time.saturating_add(keep).cast_unsigned());
             }
         }

@@ -142,7 +142,8 @@ impl Database {
 
     /// The edits and recalls of a message, in order.
     fn changes(&self, group: &GroupId, target: u64) -> rusqlite::Result<Vec<Entry>> {
-        let sql = "SELECT group_id, seq, entry FROM entries
+        // Without `INDEXED BY`, SQLite reads the whole group in the order of `seq`, to avoid a sort.
+        let sql = "SELECT group_id, seq, entry FROM entries INDEXED BY changes
             WHERE group_id = ?1 AND target = ?2 AND target > 0 ORDER BY seq";
         let mut select = self.db.prepare_cached(sql)?;
         let values = params![&group.as_bytes()[..], target.cast_signed()];
