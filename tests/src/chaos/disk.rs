@@ -24,6 +24,14 @@ pub struct Disk {
     at: PathBuf,
 }
 
+impl Drop for Disk {
+    /// Unmounts the disk, because a folder with a mount point in it cannot be deleted.
+    fn drop(&mut self) {
+        // A read-only disk is mounted twice.
+        while self.unmount().is_ok() {}
+    }
+}
+
 impl Disk {
     /// Creates and mounts a disk.
     ///
@@ -107,6 +115,10 @@ impl Disk {
     /// # Errors
     /// The output of `umount`.
     pub fn thaw(&self) -> anyhow::Result<()> {
+        self.unmount()
+    }
+
+    fn unmount(&self) -> anyhow::Result<()> {
         shell::run("umount", &["--lazy", &self.at.to_string_lossy()]).map(drop)
     }
 
