@@ -1,6 +1,7 @@
 // Streamed messages, watching without joining, and a chat that stays at its end. FOLKMOOT is the path of the program.
 import assert from "node:assert/strict";
 import test from "node:test";
+import { setTimeout as sleep } from "node:timers/promises";
 import { Browser } from "../browser.mjs";
 import { require, sdkModule } from "../bundle.mjs";
 import { component, serve } from "../package.mjs";
@@ -172,6 +173,8 @@ test("the app shows an answer as it grows, and a group before one joins it", { t
     const answer = await group.stream({ replyTo: await ask("Will it take long?") });
     answer.append("It takes ");
     await ann.reads("It takes", rowOf(answer));
+    // The app hides the badge before it has sent her read position.
+    while ((group.cursors.get(ids.ann)?.seq ?? 0) < answer.seq) await sleep(50, undefined, { signal: t.signal });
     await ann.lacks(".entry .badge, .banner");
     await open("");
     await ann.lacks(".conversation");

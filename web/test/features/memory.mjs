@@ -64,7 +64,9 @@ test("ann and bob find things again", { timeout: 600_000 }, async (t) => {
     await actor.press("Copy link", ".popover");
     const link = new URL(await browser.value("copied"));
     await several(80, (number) => post(group, "cat", `Line ${number}`));
-    await post(group, "cat", `See ${other.server.url}${link.hash}`);
+    await post(group, actor.sub, `See ${other.server.url}${link.hash}`);
+    // A jump over unread messages would leave them unread.
+    await actor.sees(`document.querySelector(".timeline .status.is-good")`, "that the link is read");
     await other.click(".text a:not([target])");
     await other.sees(shows("Bread"), "the message of the link");
     await other.sees("document.querySelector('.jump-down')", "the way back");
@@ -73,6 +75,7 @@ test("ann and bob find things again", { timeout: 600_000 }, async (t) => {
     await other.open(group);
     await other.sees(`${shows("Bread")} && document.querySelector(".jump-down")`, "the place of before");
     await other.click(".jump-down");
+    await other.reads("See ", ".text");
 
     // The mark and the folder survive a reload.
     await actor.reads("See ", ".text");
