@@ -33,10 +33,27 @@ fn passes(args: &[&str], seen: &[&str]) {
     }
 }
 
+/// The demo's log with `FULL_SIZE`, and otherwise its first lines.
+fn log_to_replay() -> String {
+    let lines = match std::env::var_os("FULL_SIZE") {
+        Some(_) => usize::MAX,
+        None => 250,
+    };
+    let log = include_str!("../../demo/irc/2010-03-08.txt");
+    log.split_inclusive('\n').take(lines).collect()
+}
+
 #[test]
 fn nine_nodes_under_faults_lose_and_duplicate_nothing() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let log = folder.path().join("log.txt");
+    std::fs::write(&log, log_to_replay()).expect("written");
+    let logs = format!("--logs={}", log.display());
     let faults = "--faults=kill,pause,isolate,mute,loss,no-routes,region-cut,clock-far,disk-full";
-    passes(&["--seconds=20", "--seed=5", faults], &["/replay/entries"]);
+    passes(
+        &["--seconds=20", "--seed=5", faults, &logs],
+        &["/replay/entries"],
+    );
 }
 
 /// One disk is lost. With `FULL_SIZE`, several are lost one after the other, and nodes are killed.
