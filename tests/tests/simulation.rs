@@ -160,15 +160,15 @@ fn a_plan_can_be_cut_down() {
     );
 }
 
-/// A node went on delivering after its lease had expired, while its renewals waited for timeouts.
-#[test]
-fn deliveries_end_with_the_lease_while_renewals_wait() {
-    assert_eq!(run(&Plan::of(700_810)).unwrap().findings, []);
-}
-
 /// Histories that once failed.
 mod full_size {
     use super::*;
+
+    /// A node went on delivering after its lease had expired, while its renewals waited for timeouts.
+    #[test]
+    fn deliveries_end_with_the_lease_while_renewals_wait() {
+        assert_eq!(run(&Plan::of(700_810)).unwrap().findings, []);
+    }
 
     /// A session had read its list from a copy that lagged, but noted the version of a newer one. It
     /// therefore survived the snapshot that brought the missing group.

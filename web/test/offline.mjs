@@ -8,7 +8,7 @@ import test, { after, before } from "node:test";
 import { Browser } from "./browser.mjs";
 import { Firefox } from "./firefox.mjs";
 import { realNode, require } from "./bundle.mjs";
-import { size } from "./size.mjs";
+import { fullSizeTest, size } from "./size.mjs";
 
 const { RealNode } = await realNode();
 const LOOPBACK = "127.0.0.1";
@@ -300,7 +300,7 @@ test("a store keeps unsent messages when the browser deletes it, breaks its conn
   assert.equal(await browser.value("indexedDB.databases().then((all) => all.length)"), 0);
 });
 
-test("a tab takes the lead from one that is frozen or silent, which then follows it", { timeout: 180_000 }, async (t) => {
+fullSizeTest("a tab takes the lead from one that is frozen or silent, which then follows it", { timeout: 180_000 }, async (t) => {
   const way = await cable(t);
   const { browser, room } = await visit(t, Browser, way.url, "/tabs");
   const says = async (tab, text) => {

@@ -179,7 +179,7 @@ test("a viewer sends no more requests than allowed", { timeout: 600_000 }, async
   const { server, api } = await startNode(t);
   const page = await serve(t, "room_page.tsx", PAGE);
 
-  for (const members of size([2_500, 300], [2_500, 300, 10])) {
+  for (const members of size([2_500], [2_500, 300, 10])) {
     await t.test(`among ${members} members`, async (t) => {
       const isLarge = members > 200;
       const [room, app, embedded] = await Promise.all([

@@ -2,18 +2,20 @@
 //! a browser, and checks its exports instead of its own report.
 
 use std::fs;
+use std::path::Path;
 
 use serde_json::Value;
 
+use super::full_size;
 use super::log::{bundled, check_one_log, check_speakers, regions, said, said_in};
 use super::node::command;
 
 /// The export of the group from each region, and the report.
-fn replayed(extra: &[&str]) -> (Vec<String>, Value) {
+fn replayed(file: &Path, extra: &[&str]) -> (Vec<String>, Value) {
     let folder = tempfile::tempdir().expect("a folder");
     let output = command()
         .args(["demo", "--headless", "--exit", "--replay"])
-        .arg(bundled())
+        .arg(file)
         .arg("--export")
         .arg(folder.path())
         .args(extra)
@@ -25,24 +27,32 @@ fn replayed(extra: &[&str]) -> (Vec<String>, Value) {
         String::from_utf8_lossy(&output.stdout),
         String::from_utf8_lossy(&output.stderr)
     );
-    let name = bundled();
-    let name = name.file_stem().and_then(|name| name.to_str());
+    let name = file.file_stem().and_then(|name| name.to_str());
     let report = fs::read(folder.path().join("report.json")).expect("the report");
     let report = serde_json::from_slice(&report).expect("JSON");
     (regions(folder.path(), name.expect("a name")), report)
 }
 
+/// Each line waits for the one before it, so only `FULL_SIZE` replays them all.
 #[test]
 fn three_regions_have_the_log_in_the_order_of_the_file() {
-    let (regions, _) = replayed(&["--wan", "0.1"]);
+    let folder = tempfile::tempdir().expect("a folder");
+    let file = folder.path().join("channel.txt");
+    let whole = fs::read_to_string(bundled()).expect("the log");
+    let lines = (whole.split_inclusive('\n')).take(if full_size() { usize::MAX } else { 250 });
+    fs::write(&file, lines.collect::<String>()).expect("written");
+    let (regions, _) = replayed(&file, &["--wan", "0.1"]);
     assert_eq!(regions.len(), 3);
     let log = check_one_log(&regions);
-    assert_eq!(said_in(&log), said(&bundled()));
+    assert_eq!(said_in(&log), said(&file));
 }
 
 #[test]
 fn pipelined_over_six_nodes_each_line_once_and_each_speaker_in_order() {
-    let (regions, report) = replayed(&["--wan", "0", "--pipelined", "--nodes-per-region", "2"]);
+    let (regions, report) = replayed(
+        &bundled(),
+        &["--wan", "0", "--pipelined", "--nodes-per-region", "2"],
+    );
     assert_eq!(regions.len(), 3);
     check_speakers(&said_in(&check_one_log(&regions)), &said(&bundled()));
     // One copy per region. Nodes that wait for a processor send the same entries in more packets,

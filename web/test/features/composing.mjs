@@ -2,7 +2,8 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import { Browser } from "../browser.mjs";
-import { office, step, User, WRITE } from "../user.mjs";
+import { isFullSize } from "../size.mjs";
+import { fullSizeStep, office, step, User, WRITE } from "../user.mjs";
 
 const REPLY = ".panel .composer textarea";
 const FIGURE = `document.querySelector(".viewer figure")?.getBoundingClientRect()`;
@@ -250,7 +251,7 @@ test("ann writes, and sends photos", { timeout: 400_000 }, async (t) => {
     await ann.lacks(".viewer");
   });
 
-  await step("on a phone, the clip begins with photos, and an emoji opens no keyboard", async () => {
+  await fullSizeStep("on a phone, the clip begins with photos, and an emoji opens no keyboard", async () => {
     await ann.press("Files and polls", ".composer");
     await ann.sees(
       `/^Photo or video\\s+Camera\\s+File/.test(document.querySelector("[role=menu]")?.innerText)`,
@@ -272,6 +273,7 @@ test("ann writes, and sends photos", { timeout: 400_000 }, async (t) => {
   });
   assert.deepEqual(ann.faults, []);
 
+  if (!isFullSize) return;
   // Another browser, which has never loaded the emoji.
   const bob = await User.start(t, Browser, `${server.url}#name=bob`, 390, 780);
   await bob.choose(".entry", "Office");

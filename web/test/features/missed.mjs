@@ -77,29 +77,27 @@ test("what ann has missed stays unread", { timeout: 300_000 }, async (t) => {
     });
   await miss("hidden", hide, 80);
   await miss("offline", cut, 80);
-  await miss("in another window", blur, 60);
   if (isFullSize) {
+    await miss("in another window", blur, 60);
     await miss("alone", hide, 0);
     await miss("few and high", cut, 4, { tail: "\nx".repeat(12) });
     await miss("few and high in a closed group", close, 4, { tail: "\nx".repeat(12) });
-  }
-  await miss("behind a panel", cover, 60);
-  await cover(true);
-  await miss("offline in a thread", cut, 60, { thread: root });
-  if (isFullSize) {
+    await miss("behind a panel", cover, 60);
+    await cover(true);
+    await miss("offline in a thread", cut, 60, { thread: root });
     await miss("hidden in a thread", hide, 60, { thread: root });
     await miss("offline for long in a thread", cut, 1_100, { thread: root });
+    await cover(false);
+    await ann.give("paste", "logo.png");
+    await ann.say("Our logo");
+    const view = async (isOpen) => {
+      if (!isOpen) return ann.press("Close", ".viewer");
+      await ann.click(".message[data-seq]:not(.is-pending) button img");
+      await ann.sees(`document.querySelector(".viewer[open]")`, "the photo");
+    };
+    await miss("behind a photo", view, 60);
+    await miss("offline for long", cut, 1_100);
   }
-  await cover(false);
-  await ann.give("paste", "logo.png");
-  await ann.say("Our logo");
-  const view = async (isOpen) => {
-    if (!isOpen) return ann.press("Close", ".viewer");
-    await ann.click(".message[data-seq]:not(.is-pending) button img");
-    await ann.sees(`document.querySelector(".viewer[open]")`, "the photo");
-  };
-  await miss("behind a photo", view, 60);
-  if (isFullSize) await miss("offline for long", cut, 1_100);
   assert.deepEqual(ann.faults, []);
 });
 

@@ -165,9 +165,12 @@ test("ann keeps up with threads", { timeout: 600_000 }, async (t) => {
     await browser.go(`${server.url}#/${id}${path}`);
   };
 
-  await step("a link leads to a stored message, also if the group has moved far on since", async () => {
+  await step("a link leads to a stored message", async () => {
     await start(`/message/${pin}`);
     await ann.reads("The house rules", ".message.is-marked");
+  });
+
+  await fullSizeStep("the link also leads there if the group has moved far on since", async () => {
     await browser.go("about:blank");
     await fill(2_200); // the pin is then far enough back for a window
     await post("Caught up", {}, "ann");
