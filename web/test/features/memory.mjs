@@ -75,7 +75,7 @@ test("ann and bob find things again", { timeout: 600_000 }, async (t) => {
     await other.open(group);
     await other.sees(`${shows("Bread")} && document.querySelector(".jump-down")`, "the place of before");
     await other.click(".jump-down");
-    await other.reads("See ", ".text");
+    await other.sees("document.querySelector('.text a:not([target])')", "the message with the link");
 
     // The mark and the folder survive a reload.
     await actor.reads("See ", ".text");
