@@ -85,10 +85,12 @@ pub fn offline(
     }
     let id = hex::decode(cluster).context("the cluster's id")?;
     let id = <[u8; 16]>::try_from(id.as_slice()).context("the cluster's id")?;
-    for (number, group) in groups.iter().enumerate() {
-        let mut first: Option<(String, String)> = None;
-        for (name, folder) in &folders {
-            let store = open_offline(folder)?;
+    // For each group, the first node that was read, and its chain. Opening a store takes long, so
+    // each is opened once.
+    let mut firsts: Vec<Option<(String, String)>> = vec![None; groups.len()];
+    for (name, folder) in &folders {
+        let store = open_offline(folder)?;
+        for (number, (group, first)) in groups.iter().zip(&mut firsts).enumerate() {
             let held = match read_proven(&store, &id, group) {
                 Ok(held) => held,
                 Err(error) => {
@@ -98,10 +100,10 @@ pub fn offline(
             };
             let name_of_group = format!("publishers-{}", number + 1);
             write_lines(&export.join(name), &name_of_group, &held.lines)?;
-            match &first {
+            match &*first {
                 None => {
                     wrong.extend(of_ledger(ledger, number, &held.lines));
-                    first = Some(((*name).to_owned(), held.chain));
+                    *first = Some(((*name).to_owned(), held.chain));
                 }
                 Some((other, chain)) if *chain != held.chain => {
                     wrong.push(format!("{group} differs between {name} and {other}"));

@@ -79,7 +79,7 @@ pub async fn run(options: &Options, seed: u64, folder: &Path) -> anyhow::Result<
         false => None,
     };
     let uploads = Uploads::start(&cluster, folder, seed).await?;
-    let people = People::start(&cluster, &run.ledger, &run.listeners, options.rate).await?;
+    let mut people = People::start(&cluster, &run.ledger, &run.listeners, options.rate).await?;
     let began = Instant::now();
     let (struck, played) = {
         let trouble = async {
@@ -98,6 +98,7 @@ pub async fn run(options: &Options, seed: u64, folder: &Path) -> anyhow::Result<
     let (pasts, mut violations) = struck;
     let (replays, wrong) = played;
     violations.extend(wrong);
+    violations.extend(run.settle(&mut people).await);
     run.progress.says("downloading each file from each node");
     let (files, missing) = uploads.judge().await;
     violations.extend(missing);
@@ -279,21 +280,27 @@ impl Run<'_> {
         (replays, violations)
     }
 
+    /// Waits for the cluster to recover, and then stops the publishers. Their messages would slow
+    /// down the checks, and give them more to read. Returns what the cluster still lacks.
+    async fn settle(&self, people: &mut People) -> Option<String> {
+        self.progress
+            .says("the faults are over: waiting for open messages");
+        let whole = self.field.is_whole(PATIENCE).await;
+        people.fall_silent(SETTLED).await;
+        whole
+            .err()
+            .map(|error| format!("after the faults: {error:#}"))
+    }
+
     /// Checks the result after all faults are over.
     async fn end(
         &self,
-        mut people: People,
+        people: People,
         replays: &[Arc<Replay>],
         targets: Option<&Targets>,
         folder: &Path,
     ) -> anyhow::Result<Vec<String>> {
         let mut violations = Vec::new();
-        self.progress
-            .says("the faults are over: waiting for open messages");
-        if let Err(error) = self.field.is_whole(PATIENCE).await {
-            violations.push(format!("after the faults: {error:#}"));
-        }
-        people.fall_silent(SETTLED).await;
         if let Some(targets) = targets {
             self.progress.says("waiting for the last events");
             targets.heal();
