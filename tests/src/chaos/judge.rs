@@ -85,9 +85,9 @@ pub fn offline(
     }
     let id = hex::decode(cluster).context("the cluster's id")?;
     let id = <[u8; 16]>::try_from(id.as_slice()).context("the cluster's id")?;
-    // For each group, the first node that was read, and its chain. Opening a store takes long, so
-    // each is opened once.
+    // For each group, the first node that was read, and its chain.
     let mut firsts: Vec<Option<(String, String)>> = vec![None; groups.len()];
+    // Opening a store takes long, so each is opened once.
     for (name, folder) in &folders {
         let store = open_offline(folder)?;
         for (number, (group, first)) in groups.iter().zip(&mut firsts).enumerate() {

@@ -280,8 +280,8 @@ impl Run<'_> {
         (replays, violations)
     }
 
-    /// Waits for the cluster to recover, and then stops the publishers. Their messages would slow
-    /// down the checks, and give them more to read. Returns what the cluster still lacks.
+    /// Waits for the cluster to recover, and then stops the publishers, whose messages would slow
+    /// down the later checks. Returns what the cluster still lacks.
     async fn settle(&self, people: &mut People) -> Option<String> {
         self.progress
             .says("the faults are over: waiting for open messages");

@@ -33,7 +33,7 @@ fn replayed(file: &Path, extra: &[&str]) -> (Vec<String>, Value) {
     (regions(folder.path(), name.expect("a name")), report)
 }
 
-/// Each line waits for the one before it, so only `FULL_SIZE` replays them all.
+/// Lines are sent one at a time, which is slow, so only `FULL_SIZE` replays the whole log.
 #[test]
 fn three_regions_have_the_log_in_the_order_of_the_file() {
     let folder = tempfile::tempdir().expect("a folder");
