@@ -16,7 +16,9 @@ use folkmoot_replication::meta::{role_record, upgraded_ms};
 use folkmoot_replication::placement::Shard;
 use folkmoot_storage::keys;
 use folkmoot_wire::proto::change_sign_in::Change;
-use folkmoot_wire::proto::{ClaimRole, EndSessions, Provider, ScanGroups, meta_command::Op};
+use folkmoot_wire::proto::{
+    ClaimRole, EndSessions, Provider, RoleRecord, ScanGroups, meta_command::Op,
+};
 use folkmoot_wire::{Code, Fault, GroupId, ShardId, UserId, limits, providers};
 use futures_util::{StreamExt, stream};
 use parking_lot::Mutex;
@@ -33,6 +35,8 @@ const POLL_EVERY: Duration = Duration::from_secs(1);
 const AT_ONCE: usize = 4;
 /// How long a change of a role waits to arrive in this node's replica of the meta state.
 const REPLICA_WAIT: Duration = Duration::from_secs(2);
+/// How long a sign-in may take from storing a role to storing its session, in milliseconds.
+const SIGN_IN_MS: u64 = 10_000;
 /// Pause before each attempt to complete a queued revocation.
 const REVOCATION_PAUSE: Duration = Duration::from_secs(5);
 /// The topic of a request that names a provider. A node responds with the time at which that
@@ -507,9 +511,8 @@ impl Providers {
         let port = &self.cluster.cluster_port;
         let placement = port.placement();
         let records = placement.state().roles.iter();
-        let records = records.filter(|record| {
-            (record.claimed.as_ref()).is_some_and(|claimed| claimed.provider == provider)
-        });
+        let now_ms = self.cluster.wall_ms();
+        let records = records.filter(|record| has_settled_role(record, provider, now_ms));
         let users = records.filter_map(|record| UserId::from_slice(&record.user).ok());
         let is_here = |user: &UserId| {
             (port.home_of(&user.self_group())).is_some_and(|home| home.id == shard.id)
@@ -551,6 +554,14 @@ impl Providers {
         }
         stored
     }
+}
+
+/// Whether a person has a role from this provider, and the sign-in that gave it has had time to
+/// finish. A sign-in stores the role before the session, and a recheck ends the role of a person
+/// without a session.
+fn has_settled_role(record: &RoleRecord, provider: &str, now_ms: u64) -> bool {
+    (record.claimed.as_ref()).is_some_and(|claimed| claimed.provider == provider)
+        && now_ms.abs_diff(record.since_ms) >= SIGN_IN_MS
 }
 
 #[cfg(test)]
